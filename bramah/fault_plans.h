@@ -39,8 +39,8 @@ struct PlanShape {
   std::string profile = {};                     // A profile of `bramah sim run --profile`. Empty: each plan has its own mix.
   // The service that the clients run; not owned. Null: the simulator's own workloads.
   const SimulatedService* service = nullptr;
-  // Knobs to change after a plan is generated, each as for `bramah sim run --set`: "no_pre_vote=true". A plan that cannot take
-  // the values is drawn again.
+  // Fields of the plan to change, each as for `bramah sim run --set`: "pre_vote=false". A plan that cannot take the values is
+  // drawn again.
   std::vector<std::string> set = {};
 };
 

@@ -74,8 +74,8 @@ const std::map<std::string, Spellings>& SpellingsByType() {
       {"SEQUENCER", {{"s1.Token"}, {}}},
       {"VERSION", {{"0.3"}, {}}},
       {"I/N", {{"1/4"}, {}}},
-      {"NAME=VALUE", {{"no_pre_vote=true", "NO_PRE_VOTE=True"}, {"", "no_pre_vote", "pre_vote=true", "lease=12", "loss_ppm=-1"}}},
-      {"NAME=A,B", {{"lease=2s,4s", "Lease=2S,4S"}, {}}},
+      {"NAME=VALUE", {{"operation.path=/Top"}, {"", "no_pre_vote", "prevote=true", "lease=12", "loss_ppm=-1"}}},
+      {"NAME=A,B", {{"operation.path=/Top,/top"}, {}}},
       {"STEP|TIME", {{"2s", "2S"}, {"", "0", "-1", "2.5", "soon"}}},
       {"PROCESS,...", {ListSpellings("r1", "c2"), {}}},
   };

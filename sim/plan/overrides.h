@@ -1,9 +1,10 @@
-// Overrides: the values that a user gives to knobs with `--set`. They are applied to a finished plan, so two variants of a seed
-// have the same faults and operations, and differ only in those knobs.
+// Overrides: the values that a user gives to fields of a plan with `--set`. They are applied to a finished plan, so two variants
+// of a seed differ only in those fields.
 #ifndef BRAMAH_SIM_PLAN_OVERRIDES_H_
 #define BRAMAH_SIM_PLAN_OVERRIDES_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,31 +13,48 @@
 
 namespace bramah::sim {
 
-// A setting that a user can override: a field of the message Knobs, Network, Disk or Cpu in plan.proto.
-struct Knob {
-  // Returns the field's name without "_ns", such as "election_min".
+// A field of plan.proto that a user can override: a number, a choice, a text or a list of names.
+struct PlanField {
+  // Returns the canonical name: "election_min", "disk.bytes_per_second", "replicas", "workload.1.every", "link.delay".
   std::string name() const;
-  // Returns whether the field holds nanoseconds.
+  // Returns the names of `path` without "_ns", and without "no_" if the field is inverted.
+  std::vector<std::string> parts() const;
+
+  const google::protobuf::FieldDescriptor* leaf() const { return path.back(); }
+  // Returns the list whose items have this field, such as `workload`, or null. A path has at most one.
+  const google::protobuf::FieldDescriptor* list() const;
+  // Returns whether the field is directly in the message Knobs, Network, Disk or Cpu.
+  bool is_knob() const;
+  // Returns whether the field always holds nanoseconds.
   bool is_duration() const;
 
-  friend bool operator==(const Knob&, const Knob&) = default;
+  friend bool operator==(const PlanField&, const PlanField&) = default;
 
-  const google::protobuf::FieldDescriptor* group = nullptr;  // The field of Plan that contains the knob, such as `network`.
-  const google::protobuf::FieldDescriptor* field = nullptr;  // The knob's own field in that group.
+  std::vector<const google::protobuf::FieldDescriptor*> path;  // From a field of Plan down to the field itself.
+  std::optional<uint32_t> item = {};                           // The position in list(), from 0. Nothing means every item.
+  bool inverted = false;                                       // The field is no_X, and the user calls its opposite X.
 };
 
-// Returns all knobs, in the order of plan.proto.
-std::vector<Knob> AllKnobs();
+// Returns all fields in the order of plan.proto, each no_X followed by X. The plan's version, seed and trace hash are not among
+// them, because they identify a run.
+std::vector<PlanField> AllPlanFields();
 
-// A new value for a knob.
+// A new value for a field.
 struct Override {
-  Knob knob;
-  // The value must fit the type of the field. A duration is in nanoseconds, and an enumerator is given by its number.
-  uint64_t value = 0;
+  PlanField field;
+  // What the leaf gets, whether or not it is inverted; it must fit the leaf's type. A duration is in nanoseconds, and an
+  // enumerator is given by its number.
+  int64_t value = 0;
+  // The value for people. A leaf that holds text gets this instead of `value`, and a list of names gets it as its only name.
+  std::string text = {};
 };
 
-// Sets the knobs in order, and clears the plan's trace hash. Returns the error of ValidatePlan if the changed plan cannot be run.
-// Without overrides, the plan is neither changed nor validated.
+// Returns whether `earlier` has no effect once `later` is applied.
+bool Replaces(const Override& later, const Override& earlier);
+
+// Sets `clients` and then the other fields in order, and clears the plan's trace hash. A workload of all clients keeps all of
+// them, and each of its `every`, `rate` and `in_flight` replaces the others. Fails if the plan lacks an item, or with the error
+// of ValidatePlan. Without overrides, the plan is neither changed nor validated.
 absl::Status ApplyOverrides(const std::vector<Override>& overrides, v1::Plan& plan);
 
 // Generated plans keep certain ratios between their times, and a plan that breaks one may violate liveness without any bug.

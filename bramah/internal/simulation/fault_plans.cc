@@ -11,6 +11,7 @@
 #include "bramah/internal/campaign/figures.h"
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/simulation/knobs.h"
+#include "bramah/internal/simulation/options/generator_options.h"
 #include "bramah/internal/simulation/plan_file.h"
 #include "bramah/internal/simulation/property_judge.h"
 #include "bramah/internal/simulation/run_page.h"
@@ -55,15 +56,18 @@ uint32_t FamilyBit(Faults faults) {
   return 0;
 }
 
+// Also completes `options` by the values of `set` that the generator has to know.
 absl::StatusOr<v1::Plan> MakePlanWith(const std::vector<std::string>& set, uint32_t families, uint64_t seed,
-                                      const sim::PlanOptions& options) {
+                                      sim::PlanOptions& options) {
   constexpr int kDrawsMax = 100;
   std::vector<sim::Override> overrides;
   for (const std::string& text : set) {
-    const absl::StatusOr<sim::Override> change = cli::ParseOverride(text);
-    if (!change.ok()) return change.status();
-    overrides.push_back(*change);
+    const absl::StatusOr<cli::FieldSetting> setting = cli::ParseSetting(text);
+    if (!setting.ok()) return setting.status();
+    cli::AddOverrides(setting->overrides, overrides);
   }
+  if (absl::Status status = cli::MoveSizesToOptions(overrides, options); !status.ok()) return status;
+  cli::CopyQuorumsToOptions(overrides, options);
   absl::Status unfit;
   for (int draw = 0; draw < kDrawsMax; ++draw, seed = Scramble(seed + 1)) {
     absl::StatusOr<v1::Plan> plan = sim::MakePlanOf(families, seed, options);
@@ -168,9 +172,9 @@ FaultPlan FaultPlan::Generate(uint64_t seed, const PlanShape& shape) {
   for (const Faults faults : shape.faults) families |= FamilyBit(faults);
   sim::RunOptions run;
   if (shape.service != nullptr) cli::UseService(*shape.service, options, run);
+  absl::StatusOr<v1::Plan> made = MakePlanWith(shape.set, families, seed, options);
   FaultPlan plan;
-  plan.data_ = std::make_shared<const Data>(
-      Data{MakePlanWith(shape.set, families, seed, options), std::move(run), "plan shape", sim::LeftOutBy(options)});
+  plan.data_ = std::make_shared<const Data>(Data{std::move(made), std::move(run), "plan shape", sim::LeftOutBy(options)});
   return plan;
 }
 

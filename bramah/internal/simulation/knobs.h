@@ -1,8 +1,9 @@
-// Parses and prints knobs for `--set`, `--vary` and `sim list knobs`. A knob is a setting of a plan, such as a timeout of the
-// simulated cell, and is a field in sim/plan/plan.proto. An override gives a knob another value.
+// Parses and prints the arguments of `--set` and `--vary`, and describes what they can change: the knobs of a plan, such as a
+// timeout of the simulated cell, and its other fields in sim/plan/plan.proto. An override gives a field another value.
 #ifndef BRAMAH_BRAMAH_INTERNAL_SIMULATION_KNOBS_H_
 #define BRAMAH_BRAMAH_INTERNAL_SIMULATION_KNOBS_H_
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,34 +14,53 @@
 
 namespace bramah::cli {
 
-// Parses "election_min=600ms". The name may also be written as in plan.proto, and after its group: "knobs.election_min_ns".
-// Errors: an unknown name, with the nearest one, and a value that the knob's type cannot hold, with its range.
-absl::StatusOr<sim::Override> ParseOverride(std::string_view text);
-// Parses "no_pre_vote=false,true", which has at least two values. It has the same errors.
-absl::StatusOr<std::vector<sim::Override>> ParseVariation(std::string_view text);
+// An argument of --set, or one value of --vary. It overrides one field, or several that are joined by "+".
+struct FieldSetting {
+  std::string text() const { return name + "=" + value; }
 
-// Returns the canonical text that ParseOverride reads.
-std::string OverrideText(const sim::Override& change);
-// Returns " --set A=1 --set B=2".
-std::string SetFlags(const std::vector<sim::Override>& overrides);
-
-// Adds the repeatable option --set, which appends to `overrides`.
-void AddSetFlag(CLI::App& verb, std::vector<sim::Override>& overrides);
-
-// Warns of each override that sets a knob to 0 where 0 means "the default", and the default is another value.
-void WarnOfZeros(const Context& context, const std::vector<sim::Override>& overrides);
-
-// A row of `sim list knobs`.
-struct KnobInfo {
-  std::string name;           // The name that --set takes.
-  std::string group;          // The field of Plan that contains the knob, such as "knobs".
-  std::string unit;           // A word such as "duration" or "bytes", or the choices, as in "false|true".
-  std::string default_value;  // A value, or a few words.
-  std::string meaning;        // The knob's comment, without its default.
+  std::string name;                      // In its canonical spelling: "delay_min+delay_max".
+  std::string value;                     // Likewise: "5ms" for all the fields, or "1ms+5ms" with a value for each.
+  std::vector<sim::Override> overrides;  // One for each field.
 };
 
-// Describes each knob by its comment in plan.proto.
-std::vector<KnobInfo> DescribeKnobs();
+// Parses "election_min=600ms" or "election_quorum+commit_quorum=4+2". Errors: those of FindPlanField and ParseFieldValue, and a
+// wrong number of values.
+absl::StatusOr<FieldSetting> ParseSetting(std::string_view text);
+// Parses "pre_vote=true,false", which has at least two values. It has the same errors.
+absl::StatusOr<std::vector<FieldSetting>> ParseVariation(std::string_view text);
+
+// Returns the canonical text that ParseSetting reads.
+std::string OverrideText(const sim::Override& change);
+// Returns " --set A=1 --set B=2", quoted for a shell.
+std::string SetFlags(const std::vector<sim::Override>& overrides);
+
+// Appends `added` to `overrides`. Removes the overrides that lose their effect by that, and returns them.
+std::vector<sim::Override> AddOverrides(const std::vector<sim::Override>& added, std::vector<sim::Override>& overrides);
+
+// Adds the repeatable option --set, which appends to `overrides`. If the option is given, `then` is called afterwards; the
+// options that `verb` had before have their values by then.
+void AddSetFlag(
+    CLI::App& verb, std::vector<sim::Override>& overrides, const std::function<void()>& then = [] {});
+
+// Warns of each --set of `verb` that a later one replaces. REQUIRES: the command line was parsed.
+void WarnOfRepeatedSet(const Context& context, const CLI::App& verb);
+
+// Returns whether `change` sets a knob to 0 where 0 means "the default", and the default is another value.
+bool StandsForDefault(const sim::Override& change);
+// Warns of each such override.
+void WarnOfZeros(const Context& context, const std::vector<sim::Override>& overrides);
+
+// A row of `sim list knobs` or `sim list fields`.
+struct FieldInfo {
+  std::string name;           // The name that --set takes.
+  std::string group;          // The field of Plan that contains it, such as "knobs".
+  std::string unit;           // A word such as "duration" or "bytes", or the choices, as in "false|true".
+  std::string default_value;  // A value, or a few words.
+  std::string meaning;        // The field's comment, without its default. Every knob has one.
+};
+
+// Describes a field by its comment in plan.proto.
+FieldInfo DescribeField(const sim::PlanField& field);
 
 }  // namespace bramah::cli
 

@@ -4,6 +4,7 @@
 
 #include <cstdio>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_join.h"
 #include "bramah/internal/campaign/report.h"
 #include "bramah/internal/command_line/json_text.h"
@@ -12,8 +13,9 @@
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/simulation/knobs.h"
+#include "bramah/internal/simulation/options/checker_lists.h"
+#include "bramah/internal/simulation/options/generator_options.h"
 #include "bramah/internal/version/version.h"
-#include "sim/check/checker_ids.h"
 
 namespace bramah::cli {
 namespace {
@@ -21,7 +23,8 @@ namespace {
 std::string CheckerFlags(const SimArgs& args) {
   std::string flags = args.run.judge_beliefs ? " --judge-beliefs" : "";
   if (!args.run.refused_excuses.empty()) flags += " --no-excuse " + absl::StrJoin(args.run.refused_excuses, ",");
-  return args.run.ignored.empty() ? flags : flags + " --ignore " + absl::StrJoin(args.run.ignored, ",");
+  if (args.run.ignored.empty()) return flags;
+  return flags + " --ignore " + Quoted(absl::StrJoin(ContractCheckerFamilies(args.run.ignored), ","));
 }
 
 std::string VersionFlag() { return std::string(" --from-version ") + Version(); }
@@ -33,13 +36,14 @@ std::string ReplayLineWith(const SimArgs& args, const std::string& file, const s
 
 }  // namespace
 
-void AddPlanFlags(CLI::App& verb, SimArgs& args) {
+void AddPlanFlags(CLI::App& verb, SimArgs& args, const std::function<void()>& after_set) {
   const size_t others = OwnOptions(verb).size();
-  verb.add_option("--replicas", args.replicas, "Number of founders; spares are added (default: 1 to 5, chosen by the seed)")
-      ->check(CLI::Range(1, 15))
+  verb.add_option("--replicas", args.options.replicas,
+                  "Number of founders; spares are added (default: 1 to 5, chosen by the seed)")
+      ->check(CLI::Range(1, kGeneratedFoundersMax))
       ->type_name("N");
-  verb.add_option("--clients", args.clients, "Number of clients (default: 1 to 20, chosen by the seed)")
-      ->check(CLI::Range(1, 1000))
+  verb.add_option("--clients", args.options.clients, "Number of clients (default: 1 to 20, chosen by the seed)")
+      ->check(CLI::Range(1, kGeneratedClientsMax))
       ->type_name("N");
   verb.add_option("--reads", args.reads, "Serve reads by leader lease or by quorum (default: chosen by the seed)")
       ->check(CLI::IsMember({"lease", "quorum"}))
@@ -59,25 +63,37 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args) {
   for (size_t i = others; i < all.size(); ++i) {
     all[i]->each([&args, name = all[i]->get_name()](const std::string&) { args.shaping.push_back(name); });
   }
-  verb.add_option("--plan", args.plan_file, "Run this plan with the given seeds instead of generating plans")->type_name("FILE");
-  AddSetFlag(verb, args.overrides);
+  verb.add_option("--plan", args.plan_file, "Run this plan with the given seeds instead of generating plans")
+      ->check([](const std::string& path) { return path.empty() ? "it is empty; name a plan file, or leave it out" : ""; })
+      ->type_name("FILE");
+  AddSetFlag(verb, args.overrides, after_set);
   std::string profiles = sim::DescribeProfiles() + "  " + kEachProfile + ": seeds cycle through the profiles above\n";
   if (!args.options.programs.empty()) profiles += "  library, dns, mirror: programs on the client library\n";
   verb.footer("Profiles:\n" + profiles);
 }
 
+std::optional<Failure> PassSizesToGenerator(SimArgs& args) {
+  if (!args.plan_file.empty() || !IsSeed(args.subject)) return std::nullopt;
+  for (const char* const size : {"replicas", "clients", "duration"}) {
+    const std::string flag = std::string("--") + size;
+    const auto sets_size = [size](const sim::Override& change) { return change.field.name() == size; };
+    if (absl::c_linear_search(args.shaping, flag) && absl::c_any_of(args.overrides, sets_size)) {
+      return UsageFailure(flag + " is given beside --set or --vary of " + size, "leave out one");
+    }
+  }
+  const absl::Status status = MoveSizesToOptions(args.overrides, args.options);
+  if (status.ok()) return std::nullopt;
+  return UsageFailure(std::string(status.message()), "choose such a value, or write a plan");
+}
+
 void AddCheckerFlags(CLI::App& verb, SimArgs& args) {
   const auto set = [&args](const std::vector<std::string>& lists) {
-    args.run.ignored = SplitList(absl::StrJoin(lists, ","), ',');
-    for (const std::string& id : args.run.ignored) {
-      if (!sim::IsChecker(id))
-        throw CLI::ValidationError("--ignore", "unknown checker '" + id + "'; see 'bramah sim checkers'");
-      if (!sim::MayBeIgnored(id))
-        throw CLI::ValidationError("--ignore", "a run cannot continue after " + id + "; remove it from --ignore");
-    }
+    const absl::StatusOr<std::vector<std::string>> ids = ExpandCheckerFamilies(SplitList(absl::StrJoin(lists, ","), ','));
+    if (!ids.ok()) throw CLI::ValidationError("--ignore", std::string(ids.status().message()));
+    args.run.ignored = *ids;
   };
   verb.add_option_function<std::vector<std::string>>("--ignore", set,
-                                                     "Checkers to ignore, to see whether another detects the bug")
+                                                     "Checkers to ignore, to see what others find; 'raft.*' is a family")
       ->type_name("CHECKER,...");
   const auto refuse = [&args](const std::vector<std::string>& lists) {
     args.run.refused_excuses = SplitList(absl::StrJoin(lists, ","), ',');
@@ -106,7 +122,9 @@ void AddHangFlag(CLI::App& verb, SimArgs& args) {
 CLI::App* AddSubjectVerb(CLI::App& sim, const std::string& name, const std::string& help, SimArgs& args) {
   CLI::App* verb = sim.add_subcommand(name, help);
   verb->add_option("subject", args.subject, "A seed (decimal or 0x) or a plan file")->required()->type_name("SEED|PLAN");
-  AddPlanFlags(*verb, args);
+  AddPlanFlags(*verb, args, [&args] {
+    if (auto failure = PassSizesToGenerator(args)) throw CLI::ValidationError(failure->cause + "; " + failure->remedy);
+  });
   verb->add_option("--from-version", args.from_version, "Version that reported the run; warn if this program's differs")
       ->type_name("VERSION");
   return verb;
@@ -114,8 +132,7 @@ CLI::App* AddSubjectVerb(CLI::App& sim, const std::string& name, const std::stri
 
 sim::PlanOptions OptionsOf(const SimArgs& args, uint64_t seed) {
   sim::PlanOptions options = args.options;
-  if (args.replicas != 0) options.replicas = args.replicas;
-  if (args.clients != 0) options.clients = args.clients;
+  CopyQuorumsToOptions(args.overrides, options);
   if (!args.reads.empty()) options.quorum_reads = args.reads == "quorum";
   options.clocks_lie = args.clocks == "lie";
   if (args.durability == "always") options.durability = v1::Knobs::ALWAYS;
@@ -133,8 +150,8 @@ std::string SeedFlags(const SimArgs& args) {
   if (!args.plan_file.empty()) return " --plan " + Quoted(args.plan_file) + SetFlags(args.overrides) + CheckerFlags(args);
   const bool chosen = args.options.exact_duration || args.options.duration != sim::PlanOptions().duration;
   std::string flags = chosen ? " --duration " + FormatDuration(args.options.duration) : "";
-  if (args.replicas != 0) flags += " --replicas " + std::to_string(args.replicas);
-  if (args.clients != 0) flags += " --clients " + std::to_string(args.clients);
+  if (args.options.replicas.has_value()) flags += " --replicas " + std::to_string(*args.options.replicas);
+  if (args.options.clients.has_value()) flags += " --clients " + std::to_string(*args.options.clients);
   if (!args.reads.empty()) flags += " --reads " + args.reads;
   if (!args.clocks.empty()) flags += " --clocks " + args.clocks;
   if (!args.durability.empty()) flags += " --durability " + args.durability;

@@ -3,6 +3,7 @@
 #define BRAMAH_BRAMAH_INTERNAL_SIMULATION_SIM_COMMON_H_
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,8 +21,6 @@ struct SimArgs {
   std::string subject;    // a seed (digits or 0x) or a plan file
   std::string plan_file;  // for a seed: it replaces the seed of this plan; empty: it generates a plan
   sim::PlanOptions options;
-  uint32_t replicas = 0;  // 0: drawn from the seed
-  uint32_t clients = 0;
   std::string reads;                    // empty: drawn from the seed
   std::string clocks;                   // "lie", or empty: as the profile has it
   std::string durability;               // empty: as the profile has it
@@ -36,8 +35,12 @@ struct SimArgs {
 // Adds the simulator's subcommands; `defaults` is what their command lines begin with.
 void AddSimulatorVerbs(CLI::App& sim, Context& context, const SimArgs& defaults);
 
-// Adds the options that shape the plan of a seed, --plan and --set.
-void AddPlanFlags(CLI::App& verb, SimArgs& args);
+// Adds the options that shape the plan of a seed, --plan and --set. The caller has to call PassSizesToGenerator for the runs of
+// seeds; `after_set` may do so, as `then` of AddSetFlag.
+void AddPlanFlags(CLI::App& verb, SimArgs& args, const std::function<void()>& after_set = [] {});
+// If `args` generate plans, turns --set of `replicas`, `clients` and `duration` into the flags of those names. Fails if a value
+// is out of that flag's range, or the flag is given too.
+std::optional<Failure> PassSizesToGenerator(SimArgs& args);
 // Adds --ignore, --no-excuse and --judge-beliefs.
 void AddCheckerFlags(CLI::App& verb, SimArgs& args);
 // Adds --hang-after.

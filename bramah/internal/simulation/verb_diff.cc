@@ -60,14 +60,15 @@ std::optional<Failure> OpenDiffSide(const SimArgs& shared, const std::string& su
 
 // Gives each side its value of --vary.
 std::optional<Failure> VaryDiffSides(const DiffArgs& args, DiffSides& sides) {
-  const absl::StatusOr<std::vector<sim::Override>> values = ParseVariation(args.vary);
+  const absl::StatusOr<std::vector<FieldSetting>> values = ParseVariation(args.vary);
   if (!values.ok()) {
     return UsageFailure("--vary: " + std::string(values.status().message()), "see '" + args.sim.program + " list knobs'");
   }
   if (values->size() != sides.size()) return UsageFailure("--vary has more than two values", "compare two at a time");
   for (size_t i = 0; i < sides.size(); ++i) {
-    sides[i].args.overrides.push_back((*values)[i]);
-    sides[i].name += " with " + OverrideText((*values)[i]);
+    const FieldSetting& value = (*values)[i];
+    AddOverrides(value.overrides, sides[i].args.overrides);
+    sides[i].name += " with " + value.text();
   }
   return std::nullopt;
 }
@@ -110,6 +111,7 @@ std::optional<Failure> StartDiffRun(const Context& context, const DiffArgs& args
     side.args.shaping.clear();
     side.args.plan_file.clear();
   }
+  if (auto failure = PassSizesToGenerator(side.args)) return failure;
   v1::Plan plan;
   if (auto failure = LoadPlan(context, side.args, plan)) {
     if (IsSeed(subject)) return failure;
@@ -278,7 +280,7 @@ void AddSimDiffVerb(CLI::App& sim, Context& context, const SimArgs& defaults) {
   verb->add_option("second", args->second, "Another of these, unless --vary is given")->type_name("SEED|PLAN");
   // The options that are added from here on affect only runs.
   const size_t first_run_option = OwnOptions(*verb).size();
-  verb->add_option("--vary", args->vary, "Compare one seed or plan under two values of a knob")->type_name("NAME=A,B");
+  verb->add_option("--vary", args->vary, "Compare one seed or plan under two values of a field")->type_name("NAME=A,B");
   AddPlanFlags(*verb, args->sim);
   AddCheckerFlags(*verb, args->sim);
   verb->callback([verb, first_run_option, args, &context] {

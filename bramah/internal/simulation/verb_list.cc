@@ -82,30 +82,51 @@ Meanings ListMessages() {
   return list;
 }
 
+// Describes the knobs, or else the other fields of a plan.
+std::vector<FieldInfo> DescribeFields(bool knobs) {
+  std::vector<FieldInfo> infos;
+  for (const sim::PlanField& field : sim::AllPlanFields()) {
+    if (field.is_knob() == knobs) infos.push_back(DescribeField(field));
+  }
+  return infos;
+}
+
 Meanings ListKnobs() {
   Meanings list;
-  for (const KnobInfo& knob : DescribeKnobs())
+  for (const FieldInfo& knob : DescribeFields(/*knobs=*/true))
     list.emplace_back(knob.name, absl::StrFormat("[%s; default: %s] %s", knob.unit, knob.default_value, knob.meaning));
+  return list;
+}
+
+Meanings ListFields() {
+  Meanings list;
+  for (const FieldInfo& field : DescribeFields(/*knobs=*/false))
+    list.emplace_back(field.name, absl::StrFormat("[%s]%s%s", field.unit, field.meaning.empty() ? "" : " ", field.meaning));
   return list;
 }
 
 nlohmann::ordered_json KnobsJson() {
   nlohmann::ordered_json list;
-  for (const KnobInfo& knob : DescribeKnobs()) {
+  for (const FieldInfo& knob : DescribeFields(/*knobs=*/true)) {
     list.push_back(
         {{"id", knob.name}, {"meaning", knob.meaning}, {"group", knob.group}, {"unit", knob.unit}, {"default", knob.default_value}});
   }
   return list;
 }
 
-constexpr std::array<std::pair<const char*, Meanings (*)()>, 8> kTopics = {{{"faults", ListFaults},
+constexpr char kOtherFieldsNote[] =
+    "--set and --vary also take the other fields of a plan, which 'sim list fields' shows: replicas, workload.rate for all\n"
+    "workloads, or workload.0.rate for the first. Join fields that change together: delay_min+delay_max=5ms, or =1ms+5ms.";
+
+constexpr std::array<std::pair<const char*, Meanings (*)()>, 9> kTopics = {{{"faults", ListFaults},
                                                                             {"operations", ListOperations},
                                                                             {"events", ListEvents},
                                                                             {"messages", ListMessages},
                                                                             {"checkers", ListCheckers},
                                                                             {"excuses", ListExcuses},
                                                                             {"probes", ListProbes},
-                                                                            {"knobs", ListKnobs}}};
+                                                                            {"knobs", ListKnobs},
+                                                                            {"fields", ListFields}}};
 
 // `only`: a topic, or empty for all. The excuses come with the checkers.
 int RunList(const Context& context, const std::string& only) {
@@ -119,6 +140,7 @@ int RunList(const Context& context, const std::string& only) {
       json[topic].push_back({{"id", id}, {"meaning", meaning}});
     }
   }
+  if (only == "knobs" && !context.json) absl::PrintF("\n%s\n", kOtherFieldsNote);
   if (json.contains("knobs")) json["knobs"] = KnobsJson();
   if (context.json) PrintIndentedJson(json);
   return net_real::kExitOk;

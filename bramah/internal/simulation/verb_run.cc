@@ -7,7 +7,9 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -50,11 +52,13 @@ std::optional<Failure> ParseSeedSet(const RunArgs& args, SeedSet& set) {
 
 class SweepRun {
  public:
-  SweepRun(const Context& context, const RunArgs& args) : context_(context), args_(args) {}
+  SweepRun(const Context& context, RunArgs args) : context_(context), args_(std::move(args)) {}
 
-  std::optional<Failure> Check() {
+  std::optional<Failure> Check(std::set<std::string>& warned) {
     if (auto failure = Prepare()) return failure;
-    return CheckOverrides();
+    if (auto failure = CheckOverrides()) return failure;
+    WarnOfOptions(warned);
+    return std::nullopt;
   }
 
   std::optional<Failure> RunQuietly() {
@@ -66,7 +70,8 @@ class SweepRun {
   }
 
   int Run() {
-    if (auto failure = Check()) return Report(context_, *failure);
+    std::set<std::string> warned;
+    if (auto failure = Check(warned)) return Report(context_, *failure);
     if (auto failure = IsCampaign() ? Resume() : std::nullopt) return Report(context_, *failure);
     const Tally::Totals before = tally_.totals();
     SweepEnd end = SweepEnd::kDone;
@@ -127,22 +132,39 @@ class SweepRun {
       for (const std::string& ratio : sim::BrokenRatios(*before, after)) ++broken[ratio];
     }
     const std::string sample = "the first " + CountWithNoun(tried, "seed");
-    if (!fits) return UnfitFailure(args_.sim, given_.has_value() ? "the plan" : sample, std::string(unfit.message()));
-    WarnOfZeros(context_, args_.sim.overrides);
+    const std::string plans = given_.has_value() ? "the plan " + args_.sim.plan_file : sample;
+    if (!fits) return UnfitFailure(args_.sim, plans, std::string(unfit.message()));
     const std::string title = args_.title.empty() ? "" : " of " + args_.title;
     for (const auto& [ratio, count] : broken)
       WarnOfRatio(context_, given_.has_value() ? ratio + title : absl::StrCat(ratio, " in ", count, " of ", sample, title));
     return std::nullopt;
   }
 
-  void WarnOfWhatIsLeftOut() const {
+  std::vector<std::string> LeftOutOfPlans() const {
+    if (given_.has_value()) return {};
     sim::PlanOptions options = OptionsOf(args_.sim, 0);
     if (args_.sim.options.profile == kEachProfile) options.profile.clear();  // the swarm has the parts of all profiles
-    for (const std::string& left_out : sim::LeftOutBy(options)) Warn(context_, left_out, "test that in a run of its own");
+    return sim::LeftOutBy(options);
+  }
+
+  void WarnOfOptions(std::set<std::string>& warned) const {
+    const auto warn_once = [&](const std::string& cause, const std::string& remedy) {
+      const bool is_new = warned.insert(cause).second;
+      if (is_new) Warn(context_, cause, remedy);
+    };
+    for (const std::string& left_out : LeftOutOfPlans()) warn_once(left_out, "test that in a run of its own");
+    if (shard_.header.seeds.size() == 0) {
+      warn_once("shard " + args_.shard + " has none of the seeds " + args_.seeds + ", so nothing runs",
+                "use fewer shards or more seeds");
+    }
+    for (const sim::Override& change : args_.sim.overrides) {
+      const bool is_new = warned.insert(OverrideText(change)).second;
+      if (is_new) WarnOfZeros(context_, {change});
+    }
   }
 
   std::optional<Failure> Prepare() {
-    if (args_.sim.plan_file.empty()) WarnOfWhatIsLeftOut();
+    if (auto failure = PassSizesToGenerator(args_.sim)) return failure;
     shard_ = {args_.out, "this run", {Version(), BuildId(), args_.sim.program, SeedFlags(args_.sim), {}}};
     for (size_t i = kProbesByPosition; i < ProbeCount(); ++i)
       shard_.header.named_probes.emplace(ProbeName(static_cast<ProbeId>(i)), ProbeMeaning(static_cast<ProbeId>(i)));
@@ -224,7 +246,7 @@ class SweepRun {
     sweep.goes_on = [this] { return GoesOn(); };
     sweep.tick = [this] {
       const std::string of = args_.seeds.empty() ? "" : absl::StrCat(" of ", shard_.header.seeds.size());
-      progress_.Show(absl::StrCat(args_.title, args_.title.empty() ? "" : ": ", tally_.size(), of, " seeds, ",
+      progress_.Show(absl::StrCat(Escaped(args_.title), args_.title.empty() ? "" : ": ", tally_.size(), of, " seeds, ",
                                   tally_.violations().size(), " with violations"));
     };
     start_ = net_real::Now();
@@ -277,7 +299,7 @@ class SweepRun {
   }
 
   const Context& context_;
-  const RunArgs& args_;
+  RunArgs args_;
   std::optional<v1::Plan> given_;
   ResultFile shard_;
   Tally tally_;
@@ -303,7 +325,10 @@ void AddSweepFlags(CLI::App& verb, RunArgs& args) {
   AddJobsFlag(verb, args.jobs);
 }
 
-std::optional<Failure> CheckCampaign(const Context& context, const RunArgs& args) { return SweepRun(context, args).Check(); }
+std::optional<Failure> CheckCampaign(const Context& context, const RunArgs& args, std::set<std::string>& warned) {
+  return SweepRun(context, args).Check(warned);
+}
+
 std::optional<Failure> RunCampaign(const Context& context, const RunArgs& args) { return SweepRun(context, args).RunQuietly(); }
 
 void AddSimRunVerb(CLI::App& sim, Context& context, const SimArgs& defaults) {

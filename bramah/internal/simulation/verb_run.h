@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "bramah/internal/simulation/sim_common.h"
@@ -31,9 +32,10 @@ struct RunArgs {
 // Adds --seeds, --out, --shard, --jobs and the options of plans and checkers.
 void AddSweepFlags(CLI::App& verb, RunArgs& args);
 
-// Checks the options without running a seed, and warns if --set breaks a ratio that should hold between knobs.
-std::optional<Failure> CheckCampaign(const Context& context, const RunArgs& args);
-// Runs the seeds that the campaign in args.out still lacks, until an interrupt. It prints only its progress and its warnings.
+// Checks the options without running a seed, and warns of what may surprise, such as a ratio between knobs that --set breaks.
+// `warned` has the subjects of earlier warnings, which are not repeated, and gets the new ones.
+std::optional<Failure> CheckCampaign(const Context& context, const RunArgs& args, std::set<std::string>& warned);
+// Runs the seeds that the campaign in args.out still lacks, until an interrupt. It prints only its progress.
 std::optional<Failure> RunCampaign(const Context& context, const RunArgs& args);
 
 }  // namespace bramah::cli

@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 
+#include "bramah/internal/simulation/knobs.h"
 #include "bramah/internal/simulation/plan_file.h"
 #include "bramah/internal/simulation/verbs.h"
 
@@ -33,6 +34,13 @@ void AddSimulatorVerbs(CLI::App& sim, Context& context, const SimArgs& defaults)
     context.run = [args, &context] { return RunPlanVerb(context, *args); };
   });
   AddSimListVerbs(sim, context);
+  // This callback follows that of the subcommand. The warning waits for `run`, because only then is the output format known.
+  sim.callback([&sim, &context] {
+    context.run = [&sim, &context, run = context.run] {
+      WarnOfRepeatedSet(context, *sim.get_subcommands().front());
+      return run();
+    };
+  });
 }
 
 }  // namespace bramah::cli

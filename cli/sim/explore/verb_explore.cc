@@ -137,9 +137,9 @@ void PrintExploreReport(const Json& report) {
 
 int RunExplore(const Context& context, const ExploreArgs& args) {
   for (const sim::Override& change : args.overrides) {
-    if (change.knob.name() == "no_pre_vote") continue;
-    return Report(context, UsageFailure("the search does not model " + change.knob.name() + ": it has no time, and fixed sizes",
-                                        "set only no_pre_vote, or use 'sim run'"));
+    if (change.field.leaf()->name() == "no_pre_vote") continue;
+    return Report(context, UsageFailure("the search does not model " + change.field.name() + ": it has no time, and fixed sizes",
+                                        "set only pre_vote, or use 'sim run'"));
   }
   CatchInterrupts();
   OutputFile page;
