@@ -26,6 +26,11 @@ bool IsRead(v1::Operation::Kind kind) {
   return kind == v1::Operation::GET || kind == v1::Operation::STAT || kind == v1::Operation::LIST;
 }
 
+// Whether two neighbours in a client's list would write the same value. A loop's values have its number instead.
+bool AreTwins(const v1::Operation& earlier, const v1::Operation& later) {
+  return earlier.at_ns() == later.at_ns() && !IsLoop(earlier);
+}
+
 bool HandleIsGone(v1::Code code) { return code == v1::STALE_HANDLE || code == v1::BAD_HANDLE; }
 
 }  // namespace
@@ -55,6 +60,7 @@ void Actor::EndTask(uint32_t task) {
     const auto kept = kept_.find(OperationOf(tasks_[task]).path());
     if (kept != kept_.end() && kept->second.handle == tasks_[task].handle) kept->second.lock_in_use = false;
   }
+  if (IsLoop(OperationOf(tasks_[task]))) wishes_.push_back({Wish::kRepeat, tasks_[task].operation});
   tasks_[task].stage = Stage::kFree;
   free_tasks_.push_back(task);
   --tasks_in_use_;
@@ -496,9 +502,10 @@ std::string Actor::Value(uint32_t number) const {
   const v1::Operation& operation = *operations_[number];
   if (!operation.value().empty()) return operation.value();
   uint32_t twins = 0;
-  for (uint32_t i = number; i > 0 && operations_[i - 1]->at_ns() == operation.at_ns(); --i) ++twins;
+  for (uint32_t i = number; i > 0 && AreTwins(*operations_[i - 1], operation); --i) ++twins;
   std::string value = operation.client() + "#" + std::to_string(operation.at_ns());
   if (twins > 0) value += "+" + std::to_string(twins);
+  if (IsLoop(operation)) value += "*" + std::to_string(number);
   if (value.size() < operation.bytes()) value.resize(operation.bytes(), '.');
   return value;
 }

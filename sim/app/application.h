@@ -48,9 +48,9 @@ class Application {
   };
   // What an input makes the application want; the world appends events for it.
   struct Wish {
-    enum Kind : uint8_t { kCall, kWake, kRequest, kSend, kTell, kReport, kOrdered, kBackup } kind;
+    enum Kind : uint8_t { kCall, kWake, kRequest, kSend, kTell, kReport, kOrdered, kBackup, kRepeat } kind;
     // kCall: slot of the call; kWake: tag to be handed to Woken; kRequest: number in requests(); kOrdered, kBackup: in orders();
-    // the others: in messages()
+    // kRepeat: in operations(), of a loop whose round has ended; the others: in messages()
     uint32_t id;
     Duration after = 0;   // kWake
   };

@@ -2,6 +2,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/plan/exponential.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
 
@@ -21,26 +22,45 @@ struct Draft {
   bool fenced = false;
 };
 
+void AddDraft(const v1::Workload& workload, uint32_t client, Time at, Dice& dice, std::vector<Draft>* drafts) {
+  Draft& draft = drafts->emplace_back();
+  draft.at = at;
+  draft.workload = &workload;
+  draft.client = client;
+  draft.path = dice.In(0, std::max<int64_t>(1, workload.paths()) - 1);
+  draft.hold = dice.In(0, workload.hold_ns());
+  if (workload.lock_delay_ns() > 0 && dice.Hit(500'000)) draft.lock_delay = dice.In(1, workload.lock_delay_ns());
+  if (workload.fenced()) draft.fenced = dice.Hit(500'000);
+  if (workload.patience_ns() > 0 && dice.Hit(500'000)) draft.patience = dice.In(1, workload.patience_ns());
+}
+
 void DrawOperations(const v1::Plan& plan, const v1::Workload& workload, uint64_t number, uint32_t client,
                     std::vector<Draft>* drafts) {
   Dice dice(plan.seed(), Stream::kWorkload, number << 32 | client);
-  const int64_t every = workload.every_ns();
-  Time at = dice.In(0, every);
-  while (at < plan.duration_ns()) {
-    Draft& draft = drafts->emplace_back();
-    draft.at = at;
-    draft.workload = &workload;
-    draft.client = client;
-    draft.path = dice.In(0, std::max<int64_t>(1, workload.paths()) - 1);
-    draft.hold = dice.In(0, workload.hold_ns());
-    if (workload.lock_delay_ns() > 0 && dice.Hit(500'000)) draft.lock_delay = dice.In(1, workload.lock_delay_ns());
-    if (workload.fenced()) draft.fenced = dice.Hit(500'000);
-    if (workload.patience_ns() > 0 && dice.Hit(500'000)) draft.patience = dice.In(1, workload.patience_ns());
-    at += dice.In(every / 2, every + every / 2);
+  const Time until = EndOf(plan, workload);
+  if (workload.in_flight() > 0) {
+    for (uint32_t i = 0; i < workload.in_flight() && workload.since_ns() < until; ++i) {
+      AddDraft(workload, client, workload.since_ns(), dice, drafts);
+    }
+    return;
+  }
+  const Duration every = MeanDistanceOf(workload);
+  Time at = workload.since_ns() + (workload.poisson() ? Exponential(dice.Roll(), every) : dice.In(0, every));
+  while (at < until) {
+    AddDraft(workload, client, at, dice, drafts);
+    at += workload.poisson() ? Exponential(dice.Roll(), every) : dice.In(every / 2, every + every / 2);
   }
 }
 
-void Write(const Draft& draft, v1::Operation* operation) {
+void WritePath(const Draft& draft, v1::Operation* operation) {
+  const v1::Workload& workload = *draft.workload;
+  const bool exact = workload.prefix().empty() || workload.kind() == v1::Operation::MAKE_DIRECTORY;
+  const bool drawn_in_each_round = !exact && workload.in_flight() > 0;
+  if (drawn_in_each_round) operation->set_paths(std::max(1U, workload.paths()));
+  operation->set_path("/" + workload.prefix() + (exact || drawn_in_each_round ? "" : std::to_string(draft.path)));
+}
+
+void Write(const v1::Plan& plan, const Draft& draft, v1::Operation* operation) {
   if (draft.given != nullptr) {
     *operation = *draft.given;
     return;
@@ -49,10 +69,10 @@ void Write(const Draft& draft, v1::Operation* operation) {
   operation->set_kind(workload.kind());
   operation->set_client("c" + std::to_string(draft.client));
   operation->set_at_ns(draft.at);
-  if (NamesNode(workload.kind())) {
-    const bool exact = workload.prefix().empty() || workload.kind() == v1::Operation::MAKE_DIRECTORY;
-    operation->set_path("/" + workload.prefix() + (exact ? "" : std::to_string(draft.path)));
-  }
+  if (NamesNode(workload.kind())) WritePath(draft, operation);
+  // The first round of a loop waits for the session, and no other piles up behind it.
+  if (workload.in_flight() > 0) operation->set_repeat_until_ns(EndOf(plan, workload));
+  if (workload.in_flight() == 0) operation->set_after_first_session(workload.after_first_session());
   if (workload.kind() == v1::Operation::TAKE_OVER) operation->set_of("c" + std::to_string(draft.path + 1));
   operation->set_shared(workload.shared());
   operation->set_permits(workload.permits());
@@ -94,7 +114,7 @@ v1::Plan Expand(const v1::Plan& plan) {
   out.clear_workload();
   out.clear_operation();
   out.mutable_operation()->Reserve(static_cast<int>(drafts.size()));
-  for (const Draft& draft : drafts) Write(draft, out.add_operation());
+  for (const Draft& draft : drafts) Write(plan, draft, out.add_operation());
   return out;
 }
 

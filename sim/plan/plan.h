@@ -71,7 +71,16 @@ std::vector<std::string> LeftOutBy(const PlanOptions& options);
 std::vector<std::string> ProfileNames();
 std::string DescribeProfiles();
 
-// Replaces workloads by their operations, sorted by time. Pure.
+// The time before which the operations of a workload begin.
+inline Time EndOf(const v1::Plan& plan, const v1::Workload& workload) {
+  return workload.until_ns() == 0 ? plan.duration_ns() : std::min(workload.until_ns(), plan.duration_ns());
+}
+// The mean time between two operations of one client in an open workload.
+inline Duration MeanDistanceOf(const v1::Workload& workload) {
+  return workload.rate() > 0 ? kSecond / workload.rate() : workload.every_ns();
+}
+
+// Replaces workloads by their operations, sorted by time. A closed workload becomes loops. Pure.
 v1::Plan Expand(const v1::Plan& plan);
 
 // The plan of cell number `cell`, from 0, of a plan with other cells. Its clients have the same clocks, crashes and pauses in all

@@ -323,7 +323,23 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
       {"operation { kind: GET client: \"c1\" path: \"/a\" stale: true no_wait: true }",
        "operation[0].no_wait: requires a session, which a stale read does not have"},
       {"workload { kind: GET clients: 3 every_ns: 1000000 }", "workload[0].clients: 3 is more than 2"},
-      {"workload { kind: GET clients: 1 }", "workload[0].every_ns: 0 is not in 1000..86400000000000"},
+      {"workload { kind: GET clients: 1 }", "workload[0]: needs exactly one of every, rate and in_flight"},
+      {"workload { kind: GET every_ns: 1000 in_flight: 1 }", "workload[0]: needs exactly one of every, rate and in_flight"},
+      {"workload { kind: GET every_ns: 999 }", "workload[0].every_ns: 999 is not in 1000..86400000000000"},
+      {"workload { kind: GET rate: 1000001 }", "workload[0].rate: 1000001 is more than 1000000"},
+      {"workload { kind: GET in_flight: 10001 }", "workload[0].in_flight: 10001 is more than 10000"},
+      {"workload { kind: GET in_flight: 1 poisson: true }", "workload[0].poisson: a closed loop has no arrivals"},
+      {"workload { kind: ASK in_flight: 1 }",
+       "workload[0].in_flight: applies only to operations of native clients on nodes"},
+      {"workload { kind: GET rate: 1 since_ns: 2000000000 until_ns: 1000000000 }",
+       "workload[0].until_ns: 1s is not after since, 2s"},
+      {"measure { since_ns: 2000000000 }", "measure.since_ns: 2s is not before the plan's duration, 1s"},
+      {"measure { until_ns: -1 }", "measure.until_ns: -1 is not a time from 0 to 86400000000000 ns"},
+      {"operation { kind: GET client: 'c1' path: '/f' paths: 2 }", "operation[0].paths: applies only with repeat_until"},
+      {"operation { kind: GET client: 'c1' path: '/f' repeat_until_ns: 1 expect: 'OK' }",
+       "operation[0].repeat_until_ns: excludes on, expect and expect_value"},
+      {"network { interface_bytes_per_second: 999 }", "network.interface_bytes_per_second: 999 is less than 1000"},
+      {"disk { bytes_per_second: 999 }", "disk.bytes_per_second: 999 is less than 1000"},
       {"network { delay_min_ns: 5 delay_max_ns: 4 }", "network.delay_max_ns: 4 is less than the minimum 5"},
       {"network { loss_ppm: 1000001 }",
        "network.loss_ppm + duplicate_ppm + break_ppm: 1000001 is more than 1000000 parts per million"},
@@ -342,6 +358,15 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
     const bool of_item = expected.find('[') < expected.find_first_of(".:");
     EXPECT_EQ(message.substr(0, std::min(hint, remedy)), (of_item ? "line 6: " : "") + expected) << bad.text;
   }
+}
+
+TEST(ParsePlanTest, RefusesWorkloadsThatTogetherHaveTooManyOperations) {
+  const std::string cell = "version: 1 replicas: 3 clients: 10 duration_ns: 3600000000000 ";
+  const std::string half = "workload { kind: SET clients: 10 rate: 100 } ";
+  EXPECT_TRUE(ParsePlan(cell + half).ok());
+  EXPECT_EQ(ParsePlan(cell + half + half).status().message(),
+            "line 1: workload[1]: brings the plan to about 7200000 operations, and the limit is 5000000; shorten the duration or "
+            "lower the rate");
 }
 
 TEST(ParsePlanTest, RefusesOtherVersionsAndSizes) {

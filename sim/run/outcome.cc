@@ -1,5 +1,6 @@
 #include "sim/run/outcome.h"
 
+#include <functional>
 #include <utility>
 #include <variant>
 
@@ -39,6 +40,10 @@ void Outcome::Struck(Time at, const Strike& strike) {
 void Outcome::TookEffect(Time, uint32_t number, const v1::Fault& fault) {
   faults_struck_ |= uint64_t{1} << fault.kind();
   took_effect_.insert(number);
+}
+
+void Outcome::Due(Time, ProcessId, const v1::Operation& operation, bool running) {
+  if (running && !IsLoop(operation)) ++operations_done_with_;
 }
 
 void Outcome::Lifted(Time at) {
@@ -91,8 +96,9 @@ void Outcome::Weakened(Time, const std::string& what) {
 }
 
 void Outcome::Finish(RunResult& result) {
-  if (plan_.full_strength() && result.verdict == Verdict::kOk && operations_begun_ < plan_.operation_size()) {
-    Weakened(result.simulated, absl::StrCat("operations that never began: ", plan_.operation_size() - operations_begun_));
+  if (plan_.full_strength() && result.verdict == Verdict::kOk) {
+    const int64_t never_begun = absl::c_count_if(plan_.operation(), std::not_fn(IsLoop)) - operations_done_with_;
+    if (never_begun > 0) Weakened(result.simulated, absl::StrCat("operations that never began: ", never_begun));
   }
   result.faults_struck = faults_struck_;
   result.halts = halts_;

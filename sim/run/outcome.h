@@ -20,7 +20,8 @@ class Outcome : public Availability {
   void Booted(Time at, ProcessId process) override;
   void Struck(Time at, const Strike& strike) override;
   void TookEffect(Time, uint32_t number, const v1::Fault& fault) override;
-  void Due(Time, ProcessId, const v1::Operation&, bool running) override { operations_begun_ += running ? 1 : 0; }
+  void Due(Time, ProcessId, const v1::Operation& operation, bool running) override;
+  void LeftOut(Time, ProcessId) override { ++operations_done_with_; }
   void Lifted(Time at) override;
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects) override;
   void Halted(Time, ProcessId, const Effects::HaltOp& halt) override;
@@ -34,7 +35,7 @@ class Outcome : public Availability {
   const v1::Plan& plan_;
   const RunOptions& options_;
   std::map<uint32_t, Time> injected_;  // by number of the fault
-  int operations_begun_ = 0;
+  int64_t operations_done_with_ = 0;  // begun or left out; loops do not count
   bool proxied_ = false;  // a client has used a proxy
   std::set<SessionId> closed_sessions_;
   std::set<uint32_t> took_effect_;  // numbers of faults

@@ -1,8 +1,12 @@
 #include "sim/trace/summary.h"
 
+#include <functional>
+
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/base/time_text.h"
+#include "sim/plan/plan.h"
 
 namespace bramah::sim {
 namespace {
@@ -38,10 +42,11 @@ const char* WhyWithoutEffect(v1::Fault::Kind kind) {
 void Summary::Attached(const World& world) {
   plan_.set_duration_ns(world.plan().duration_ns());
   *plan_.mutable_fault() = world.plan().fault();
-  operations_ = static_cast<uint64_t>(world.plan().operation_size());
+  operations_ = static_cast<uint64_t>(absl::c_count_if(world.plan().operation(), std::not_fn(IsLoop)));
 }
 
-void Summary::Due(Time, ProcessId, const v1::Operation&, bool running) {
+void Summary::Due(Time, ProcessId, const v1::Operation& operation, bool running) {
+  if (IsLoop(operation)) return;
   ++operations_due_;
   if (!running) ++operations_skipped_;
 }

@@ -27,6 +27,7 @@ class Summary : public Observer {
 
   void Attached(const World& world) override;
   void Due(Time at, ProcessId process, const v1::Operation& operation, bool running) override;
+  void LeftOut(Time, ProcessId) override { --operations_; }
   void Called(Time at, ProcessId process, const Call& call, std::string_view path) override;
   void Answered(Time at, ProcessId process, CallId call, const v1::Outcome& outcome) override;
   void Struck(Time at, const Strike& strike) override;
@@ -36,7 +37,7 @@ class Summary : public Observer {
   std::string WhyNever(int fault) const;
 
   v1::Plan plan_;  // without its operations
-  uint64_t operations_ = 0;
+  uint64_t operations_ = 0;  // without loops and those that were left out
   uint64_t operations_due_ = 0;
   uint64_t operations_skipped_ = 0;
   std::map<uint32_t, std::string> strikes_;  // by number of the fault: why it was skipped, or nothing

@@ -20,7 +20,22 @@ Duration World::BatchTime(const Host& host, const Batch& batch) const {
   return sum;
 }
 
+void World::BeginBatch(Host& host, Lane lane) {
+  Batch& batch = host.lanes[static_cast<size_t>(lane)];
+  ++host.batches;
+  if (host.disk_faults.slow_disk > 0) TakeEffect(v1::Fault::SLOW_DISK, {host.id});
+  batch.ends_at = now_ + BatchTime(host, batch);
+  if (plan_.disk().bytes_per_second() > 0) batch.ends_at += ShareDiskBandwidth(host, lane);
+  ScheduleBatchEnd(host, lane);
+}
+
+void World::ScheduleBatchEnd(const Host& host, Lane lane) {
+  Schedule(host.lanes[static_cast<size_t>(lane)].ends_at,
+           {.kind = Happening::kDisk, .small = static_cast<uint8_t>(lane), .process = host.id, .incarnation = host.incarnation});
+}
+
 void World::OnDiskTime(Host& host, Lane lane) {
+  if (host.lanes[static_cast<size_t>(lane)].ends_at > now_) return ScheduleBatchEnd(host, lane);
   RunBatch(host, host.lanes[static_cast<size_t>(lane)]);
   host.lanes[static_cast<size_t>(lane)].ran = true;
   const Happening ready{

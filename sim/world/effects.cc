@@ -51,6 +51,7 @@ void World::CarryOutEach(Host& host, size_t count) {
         FoldEvent(event);
         if (event.kind == CoreEvent::kRecovered) host.recovered_once = true;
         if (event.kind == CoreEvent::kCommitAdvanced) host.committed_once = true;
+        if (event.kind == CoreEvent::kSessionOpened) host.load.had_session = true;
         if (host.actor != nullptr) host.actor->Told(event);
         if (event.kind == CoreEvent::kSessionEnded && host.actor != nullptr) host.actor->SessionEnded();
         if (event.kind >= CoreEvent::kContentsModified && host.actor != nullptr) host.actor->Notified(event);
@@ -104,8 +105,15 @@ void World::OnSend(Host& host, const Effects::SendOp& op) {
   const Claim claim = ClaimOf({op.kind, op.body});
   const MessageId message = messages_sent_++;
   Notify(&Observer::Sent, message, host.id, connections_.at(end.other()).process, op.kind, frames_.size(id));
-  if (op.after.log <= host.done[0] && op.after.bulk <= host.done[1]) return Leave(host, end, id, claim, message);
-  host.held.push_back({end, id, op.after, claim, message});
+  const Held send{end, id, op.after, claim, message};
+  if (IsWorking(host)) return AwaitProcessor(host, {.kind = Output::kSend, .send = send});
+  LeaveOrHold(host, send);
+}
+
+void World::LeaveOrHold(Host& host, const Held& send) {
+  const bool is_durable = send.after.log <= host.done[0] && send.after.bulk <= host.done[1];
+  if (is_durable) return Leave(host, send.end, send.frame, send.claim, send.message);
+  host.held.push_back(send);
 }
 
 // A frame of this message, with a reference for the caller. What goes to several receivers is encoded once.
@@ -140,11 +148,8 @@ void World::OnDisk(Host& host, const Effects::DiskOp& op) {
     Fold(file_op.offset ^ file_op.length << 32);
     if (!file_op.bytes.empty()) Fold(Hash64(file_op.bytes.view()));
   }
-  ++host.batches;
-  if (host.disk_faults.slow_disk > 0) TakeEffect(v1::Fault::SLOW_DISK, {host.id});
-  Schedule(
-      now_ + BatchTime(host, batch),
-      {.kind = Happening::kDisk, .small = static_cast<uint8_t>(op.lane), .process = host.id, .incarnation = host.incarnation});
+  if (IsWorking(host)) return AwaitProcessor(host, {.kind = Output::kBatch, .lane = op.lane});
+  BeginBatch(host, op.lane);
 }
 
 void World::OnReply(Host& host, const Effects::ReplyOp& op) {
@@ -161,6 +166,7 @@ void World::OnReply(Host& host, const Effects::ReplyOp& op) {
 // promised nothing yet. Any other halt but that of a stale replica is final.
 void World::OnHalt(Host& host, const Effects::HaltOp& op) {
   Fold(static_cast<uint64_t>(op.why));
+  ReleaseOutputs(host, kNever);  // The process ends after the effects before the halt.
   const std::string detail = host.name + " halted: " + op.detail;
   Notify(&Observer::Halted, host.id, op);
   const uint64_t draw = Draw(plan_.seed(), Stream::kRestart, host.id, host.incarnation);

@@ -36,6 +36,9 @@ struct Happening {
     kFaultEnd,   // a: number of the strike; incarnation: how often faults had been lifted when it struck
     kClockLook,  // the driver compares the clock of the process with real time
     kTurn,       // a: its number; the processor is free for the next inputs that wait for it
+    kSpent,      // the time of a step is spent, so its effects leave
+    kAtInterface,  // as kFrame, which follows when the receiver's interface has taken the bytes
+    kRound,      // a: number of the client's operation, which is a loop
   };
   Kind kind = kTimer;
   uint8_t small = 0;

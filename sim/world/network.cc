@@ -16,8 +16,6 @@ namespace {
 constexpr Duration kDialTimeout = 500 * kMillisecond;
 // Each way of a handshake that net_real::Connection::kHandshakeMax allows. Clients give up a dial by their own timers.
 constexpr Duration kHandshakeLegMax = kSecond;
-// Of one connection, as net_real::Limits::unread.
-constexpr uint64_t kQueuedBytesMax = 8 << 20;
 // What TCP makes of a lost packet of a stream, and of a path that stays cut.
 constexpr Duration kRetransmission = 200 * kMillisecond;
 constexpr Duration kStreamTimeout = 3 * kSecond;
@@ -323,6 +321,7 @@ void World::OnClose(Host& host, ConnId conn) {
   if (!end) return;
   Detach(host, conn);
   connections_.at(end).state = Connection::kGone;
+  if (IsWorking(host)) return AwaitProcessor(host, {.kind = Output::kClose, .send = {.end = end}});
   Reset(end);
 }
 
@@ -334,6 +333,7 @@ void World::Reset(ConnectionEnd silent) {
   if (MeetsCut(from, other.process)) return;
   Time arrives = now_ + links_.Delay(from, other.process, PacketKey(silent, 2));
   if (lifted_) arrives = std::max(arrives, connections_.at(silent).flushed_at);
+  if (plan_.network().interface_bytes_per_second() > 0) arrives = std::max(arrives, connections_.at(silent).arrives_at);
   TellDown(silent.other(), std::max(arrives, connections_.at(silent).stream_until), CloseReason::kPeerClosed);
 }
 
@@ -394,16 +394,8 @@ void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& cla
   const Connection::End& to = connections_.at(end.other());
   Fate fate = links_.Next(host.id, to.process, hash);
   if (fate.held) TakeEffect(v1::Fault::HOLD, {host.id, to.process});
-  if (const uint64_t rate = plan_.network().bytes_per_second(); rate > 0) {
-    const auto time_of = [rate](uint64_t bytes) { return static_cast<Duration>(bytes * kSecond / rate); };
-    Connection::End& from = connections_.at(end);
-    fate.breaks = fate.breaks || from.sent_until - now_ > time_of(kQueuedBytesMax);
-    from.sent_until = std::max(from.sent_until, now_) + time_of(frames_.size(frame));
-    fate.delay += from.sent_until - now_;
-    fate.second_delay += fate.delay;
-    if (!fate.late) from.arrives_at = std::max(from.arrives_at, now_ + fate.delay);
-    if (!fate.late) fate.delay = from.arrives_at - now_;
-  }
+  const bool has_interface = plan_.network().interface_bytes_per_second() > 0;
+  if (has_interface || plan_.network().bytes_per_second() > 0) AwaitBandwidth(host, end, frames_.size(frame), fate);
   const MessageKind kind = frames_.kind(frame);
   const bool cut = MeetsCut(host.id, to.process) || links_.Stops(host.id, to.process, kind);
   if (cut && !links_.IsCut(host.id, to.process)) TakeEffect(v1::Fault::DROP, {host.id, to.process, static_cast<int>(kind)});
@@ -416,7 +408,7 @@ void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& cla
     TellDown(end.other(), now_ + fate.delay, CloseReason::kPeerClosed);
     return TellDown(end, now_ + links_.Delay(to.process, host.id, PacketKey(end, 3)), CloseReason::kPeerClosed);
   }
-  const Happening arrival{.kind = Happening::kFrame,
+  const Happening arrival{.kind = has_interface ? Happening::kAtInterface : Happening::kFrame,
                           .small = static_cast<uint8_t>(1 - end.side),
                           .process = to.process,
                           .a = end.connection,
@@ -433,7 +425,7 @@ void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& cla
 std::vector<MessageInFlight> World::MessagesInFlight() const {
   std::vector<MessageInFlight> messages;
   const auto add = [&](Time at, const Happening& what, MessageInFlight::Place place) {
-    if (what.kind != Happening::kFrame) return;
+    if (what.kind != Happening::kFrame && what.kind != Happening::kAtInterface) return;
     const ProcessId from = connections_.at(ConnectionEnd{what.a, what.small}.other()).process;
     messages.push_back({what.message, from, what.process, place, at, frames_.bytes(what.b)});
   };
@@ -441,9 +433,12 @@ std::vector<MessageInFlight> World::MessagesInFlight() const {
   for (const auto& host : hosts_) {
     for (const Happening& what : host->backlog) add(0, what, MessageInFlight::kAtReceiver);
     for (const Happening& what : host->cpu.queue.Waiting()) add(0, what, MessageInFlight::kAtReceiver);
-    for (const Held& held : host->held) {
-      const ProcessId to = connections_.at(held.end.other()).process;
-      messages.push_back({held.message, host->id, to, MessageInFlight::kWaitsForDisk, 0, frames_.bytes(held.frame)});
+    const auto add_unsent = [&](const Held& send, MessageInFlight::Place place) {
+      messages.push_back({send.message, host->id, connections_.at(send.end.other()).process, place, 0, frames_.bytes(send.frame)});
+    };
+    for (const Held& held : host->held) add_unsent(held, MessageInFlight::kWaitsForDisk);
+    for (const Output& output : host->cpu.outputs) {
+      if (output.kind == Output::kSend) add_unsent(output.send, MessageInFlight::kWaitsForProcessor);
     }
   }
   std::sort(messages.begin(), messages.end(),

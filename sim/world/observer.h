@@ -41,9 +41,9 @@ using MessageId = uint32_t;
 
 // What becomes of a message. kLeft is followed by another fate, or by two if the network duplicates the message.
 enum class MessageFate : uint8_t {
-  kLeft,           // it has left its sender, possibly after waiting for the disk
+  kLeft,           // it has left its sender, possibly after waiting for the processor and the disk
   kDelivered,      // reported before the step that takes it
-  kSenderCrashed,  // while it waited for the disk
+  kSenderCrashed,  // while it waited for the disk or the processor
   kLost,
   kCut,
   kConnectionBroke,
@@ -99,8 +99,10 @@ class Observer {
   virtual void MessageLeft(Time, ProcessId, const Claim&) {}
 
   // ---- applications
-  // The time of an operation has come. The operation is skipped unless the client is `running`.
+  // The time of an operation has come. The operation is skipped unless the client is `running`. A loop is due once in each round.
   virtual void Due(Time, ProcessId, const v1::Operation&, bool /*running*/) {}
+  // Instead of Due: the operation is left out, because its client has not had a session yet.
+  virtual void LeftOut(Time, ProcessId) {}
   virtual void Called(Time, ProcessId, const Call&, std::string_view /*path*/) {}
   virtual void Answered(Time, ProcessId, CallId, const v1::Outcome&) {}
   // An operator's command has ended.

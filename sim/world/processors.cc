@@ -1,5 +1,7 @@
-// Processors that take time. The effects of a step happen at its beginning, and its cost delays the next turn.
+// Processors that take time. A node computes a step at its beginning. Its messages, closes and disk batches leave when its time is
+// spent, and the next turn begins then.
 #include <algorithm>
+#include <list>
 
 #include "sim/plan/plan.h"
 #include "sim/world/world.h"
@@ -30,6 +32,7 @@ void World::EndSlowCpu(Host& host, Duration amount) {
   host.cpu.slow -= amount;
   if (amount == 0 || host.cpu.slow > 0) return;
   host.cpu.busy_until = std::min(host.cpu.busy_until, now_);
+  ReleaseOutputs(host, kNever);
   if (!host.cpu.queue.empty()) ScheduleTurn(host);
 }
 
@@ -52,6 +55,38 @@ void World::Spend(Host& host, Duration planned, Duration slow) const {
   if (cost == 0) return;
   if (now_ > host.cpu.busy_until) host.cpu.idle_at = now_;
   host.cpu.busy_until = std::min(std::max(now_, host.cpu.busy_until) + cost, now_ + kTimeMax);
+}
+
+void World::AwaitProcessor(Host& host, Output output) {
+  std::list<Output>& outputs = host.cpu.outputs;
+  output.due = host.cpu.busy_until;
+  if (outputs.empty() || outputs.back().due != output.due) {
+    Schedule(output.due, {.kind = Happening::kSpent, .process = host.id, .incarnation = host.incarnation});
+  }
+  outputs.push_back(output);
+}
+
+void World::ReleaseOutputs(Host& host, Time until) {
+  std::list<Output>& outputs = host.cpu.outputs;
+  while (!outputs.empty() && outputs.front().due <= until) {
+    const Output output = outputs.front();
+    outputs.pop_front();
+    switch (output.kind) {
+      case Output::kSend: LeaveOrHold(host, output.send); break;
+      case Output::kClose: Reset(output.send.end); break;
+      case Output::kBatch: BeginBatch(host, output.lane); break;
+    }
+  }
+}
+
+// The kernel of a live machine closes what the process was about to close.
+void World::DropOutputs(Host& host, bool machine) {
+  for (const Output& output : host.cpu.outputs) {
+    if (output.kind == Output::kSend) host.held.push_back(output.send);  // The crash loses these with the held messages.
+    if (output.kind == Output::kClose && !machine) Reset(output.send.end);
+    if (output.kind == Output::kBatch) host.lanes[static_cast<size_t>(output.lane)] = Batch();
+  }
+  host.cpu.outputs.clear();
 }
 
 bool World::IsBusy(ProcessId process) const {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/check.h"
-#include "sim/app/actor.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
 
@@ -69,20 +68,7 @@ World::World(const v1::Plan& plan, NodeFactory factory, Observer* observer, cons
   std::vector<LocalClock> clocks = MakeClocks(plan);
   clocks.resize(processes_ + StrangersOf(plan));
   for (ProcessId id = 0; id < clocks.size(); ++id) AddHost(id, clocks[id]);
-  std::vector<std::vector<const v1::Operation*>> operations(plan.clients() + 1);
-  for (const v1::Operation& operation : plan.operation()) {
-    operations[std::stoul(operation.client().substr(1))].push_back(&operation);
-  }
-  for (uint32_t number = 1; number <= plan.clients(); ++number) {
-    Host& host = *hosts_[replicas_ + number - 1];
-    auto& mine = operations[number];
-    const auto rank = [](const v1::Operation* operation) -> Time { return operation->has_on() ? -1 : operation->at_ns(); };
-    std::stable_sort(mine.begin(), mine.end(), [&rank](const auto* a, const auto* b) { return rank(a) < rank(b); });
-    host.actor = application == nullptr
-                     ? std::make_unique<Actor>(plan.seed(), number, std::move(mine), ChosenLeaseOf(plan, number))
-                     : application(number, std::move(mine));
-    ScheduleOperations(host);
-  }
+  AddApplications(application);
   ScheduleFaults();
   for (const auto& host : hosts_) ScheduleBoot(*host, 0);
   if (observer != nullptr) AddObserver(observer);
@@ -112,16 +98,6 @@ void World::ScheduleFaults() {
     const v1::Fault& fault = plan_.fault(i);
     const Happening what{.kind = Happening::kFault, .a = static_cast<uint32_t>(i), .b = kAnybody};
     fault.has_on() ? fault_triggers_.Add(fault.on(), what) : Schedule(fault.at_ns(), what);
-  }
-}
-
-// Operations with a trigger come first in a client's list. Each of the others schedules the next.
-void World::ScheduleOperations(const Host& host) {
-  const auto& operations = host.actor->operations();
-  for (uint32_t number = 0; number < operations.size(); ++number) {
-    const Happening what{.kind = Happening::kOperation, .process = host.id, .a = number};
-    if (!operations[number]->has_on()) return Schedule(operations[number]->at_ns(), what);
-    operation_triggers_.Add(operations[number]->on(), what);
   }
 }
 
@@ -169,6 +145,8 @@ void World::Dispatch(const Happening& what) {
       return OnDown(what);
     case Happening::kFrame:
       return OnFrame(what);
+    case Happening::kAtInterface:
+      return OnAtInterface(what);
     case Happening::kRequest:
       return OnRequest(what);
     default:
@@ -184,6 +162,7 @@ void World::Dispatch(const Happening& what) {
   if (host.node == nullptr && for_anybody) Notify(&Observer::Fared, what.message, MessageFate::kReceiverGone);
   if (host.node == nullptr || (what.incarnation != host.incarnation && !for_anybody)) return;
   if (what.kind == Happening::kDisk) return OnDiskTime(host, static_cast<Lane>(what.small));
+  if (what.kind == Happening::kSpent) return ReleaseOutputs(host, now_);
   if (what.kind == Happening::kResume) {
     if (!host.paused || now_ < host.paused_until) return;
     Notify(&Observer::Resumed, host.id);
@@ -201,6 +180,8 @@ void World::Dispatch(const Happening& what) {
       return OnClockLook(host);
     case Happening::kCall:
       return OnCall(host, what.a);
+    case Happening::kRound:
+      return OnRound(host, what.a);
     case Happening::kBackup:
       return BeginBackup(host, host.actor->orders()[what.a]);
     case Happening::kZooKeeper:
@@ -262,6 +243,7 @@ void World::Boot(Host& host) {
   if (plan_.clock_watch()) OnClockLook(host);
   if (host.actor == nullptr || host.node == nullptr || host.incarnation != incarnation) return;
   ApplicationAt(host).Started();
+  StartLoops(host);
   GrantWishes(host);
 }
 
@@ -295,6 +277,7 @@ void World::Crash(Host& host, bool machine, Duration down_for) {
   const Time until = down_for == kNever ? kNever : now_ + std::max<Duration>(1, down_for);
   if (host.node != nullptr || machine) {
     const uint32_t crash = ++host.crashes;
+    DropOutputs(host, machine);
     CutBatches(host);
     if (machine && IsReplica(host.id)) {
       const uint32_t block = std::max<uint32_t>(kSectorBytes, plan_.disk().block_bytes());
@@ -405,6 +388,7 @@ void World::CrashBetweenEffects(Host& host) {
   const size_t carried_out = Below(draw, effects_.ops().size() + 1);
   Notify(&Observer::EffectsCut, host.id, carried_out);
   CarryOut(host, carried_out);
+  ReleaseOutputs(host, kNever);
   for (const ProcessId sibling : SiblingsOf(host.id)) Crash(*hosts_[sibling], order.machine, order.down_for);
 }
 
@@ -445,44 +429,6 @@ void World::OnClockLook(Host& host) {
   Step(host, ClockRate{trusted}, trusted);
 }
 
-void World::OnOperation(Host& host, uint32_t number) {
-  const auto& operations = host.actor->operations();
-  if (!operations[number]->has_on() && number + 1 < operations.size()) {
-    Schedule(operations[number + 1]->at_ns(), {.kind = Happening::kOperation, .process = host.id, .a = number + 1});
-  }
-  Notify(&Observer::Due, host.id, *operations[number], host.node != nullptr);
-  if (host.node == nullptr) return;  // nobody there to do it
-  if (operations[number]->in_pod() != 0 && GoneForGood(operations[number]->joins() - 1)) return;
-  const std::string& of = operations[number]->of();
-  const v1::Operation::Kind kind = operations[number]->kind();
-  if (IsOfZooKeeper(kind)) {
-    return Schedule(now_, {.kind = Happening::kZooKeeper, .process = host.id, .incarnation = host.incarnation, .a = number});
-  }
-  if (!of.empty()) {
-    const Host& other = *hosts_[replicas_ + std::stoul(of.substr(1)) - 1];
-    const SessionId zookeeper = other.node == nullptr ? SessionId() : other.node->zookeeper_session();
-    host.actor->Learn(kind == v1::Operation::ZK_EVICT ? Application::Token{zookeeper.value()} : other.actor->token());
-  }
-  if (kind == v1::Operation::REPLACE) LookUp(host, *operations[number]);
-  ApplicationAt(host).Due(number);
-  GrantWishes(host);
-}
-
-// The listed replicas answer at once. By the time the watcher acts, that is out of date.
-void World::LookUp(Host& host, const v1::Operation& operation) {
-  std::vector<admin::Listed> list;
-  for (const uint32_t id : operation.listed()) {
-    admin::Listed& listed = list.emplace_back();
-    listed.endpoint = EndpointAt(id - 1);
-    const replica::ServerView* const view = NodeOf(id - 1) == nullptr ? nullptr : NodeOf(id - 1)->server_view();
-    if (view == nullptr || !view->ready || MeetsCut(host.id, id - 1)) continue;
-    listed.status.set_member(id);
-    listed.status.set_standing(view->standing);
-    listed.status.set_cell_id(view->cell_id);
-  }
-  host.actor->LookedUp(operation, list, plan_.knobs().dead_for_ns());
-}
-
 void World::OnCall(Host& host, uint32_t slot) {
   const Application::PendingCall& call = host.actor->Issue(slot);
   const Call made{call.id, &call.command, call.wait};
@@ -507,6 +453,10 @@ void World::GrantWishes(Host& host) {
     }
     if (wish.kind == Application::Wish::kReport) {
       if (observer_ != nullptr) observer_->Report("service.promise", now_, host.actor->messages()[wish.id].text);
+      continue;
+    }
+    if (wish.kind == Application::Wish::kRepeat) {
+      OnRoundEnded(host, wish.id);
       continue;
     }
     if (wish.kind == Application::Wish::kOrdered) {

@@ -11,6 +11,7 @@
 #include <array>
 #include <cstdint>
 #include <functional>
+#include <list>
 #include <memory>
 #include <optional>
 #include <string>
@@ -78,7 +79,7 @@ using WhyNotOperate = std::function<std::string_view(const v1::Fault&, ProcessId
 std::vector<LocalClock> MakeClocks(const v1::Plan& plan);
 
 struct MessageInFlight {
-  enum Place : uint8_t { kWaitsForDisk, kInNetwork, kAtReceiver };
+  enum Place : uint8_t { kWaitsForDisk, kInNetwork, kAtReceiver, kWaitsForProcessor };
 
   MessageId id = 0;
   ProcessId from = 0;
@@ -171,9 +172,11 @@ class World {
   // Whether a SLOW_CPU is in force, or the processor has not been idle for a twentieth of the election timeout.
   bool IsBusy(ProcessId process) const;
   bool IsThrottled(ProcessId process) const { return hosts_[process]->cpu.stall > 0; }
-  bool IsOverloaded(ProcessId process) const { return IsThrottled(process) || IsBusy(process); }
-  // What faults add to each disk batch of the process.
-  Duration DiskDelayOf(ProcessId process) const { return hosts_[process]->disk_faults.slow_disk; }
+  // Whether the queue of its network interface takes more than a twentieth of the election timeout.
+  bool IsCongested(ProcessId process) const;
+  bool IsOverloaded(ProcessId process) const { return IsThrottled(process) || IsBusy(process) || IsCongested(process); }
+  // What faults add to each disk batch of the process, and the time that the bytes of its log still need.
+  Duration DiskDelayOf(ProcessId process) const;
   // Whether its disk is full, or a write or sync is due to fail.
   bool IsDiskFailing(ProcessId process) const {
     const DiskFaults& faults = hosts_[process]->disk_faults;
@@ -218,14 +221,24 @@ class World {
     Ticket ticket = 0;
     std::vector<FileOp> ops;
     std::vector<Blob> reads;
+    Time transferred_at = 0;  // with limited bandwidth: when its bytes have passed
+    Time ends_at = 0;         // the other lane may postpone this
   };
   // A message that waits for its tickets.
   struct Held {
     ConnectionEnd end;
-    FrameId frame;
-    After after;
-    Claim claim;
+    FrameId frame = 0;
+    After after = {};
+    Claim claim = {};
     MessageId message = 0;
+  };
+  // An effect that waits until the time of its step is spent.
+  struct Output {
+    enum Kind : uint8_t { kSend, kClose, kBatch };
+    Kind kind = kSend;
+    Held send = {};  // kSend; kClose uses only its `end`
+    Lane lane = {};  // kBatch
+    Time due = 0;
   };
   struct CrashOrder {
     bool armed = false;
@@ -242,8 +255,24 @@ class World {
     bool in_turn = false;
     uint32_t turn = 0;     // the one that is scheduled; earlier ones are void
     RunQueue queue;
+    std::list<Output> outputs;  // in the order of their steps
 
     bool takes_time() const { return planned || slow > 0 || !queue.empty(); }
+  };
+  // With limited bandwidth: when the network interface has finished what it has so far.
+  struct Interface {
+    Time sent_until = 0;
+    Time received_until = 0;
+  };
+  // An operation that begins again whenever it has ended.
+  struct Loop {
+    const v1::Operation* planned = nullptr;
+    v1::Operation round;  // the present one, as the application sees it
+    uint64_t rounds_left = 0;
+  };
+  struct Load {
+    bool had_session = false;
+    std::vector<Loop> loops;  // by number of the client's operation; never resized after the application is made
   };
   struct ClockRates {
     int64_t drift_ppm = 0;       // while the clock goes
@@ -296,6 +325,7 @@ class World {
     bool paused = false;
     std::vector<Happening> backlog;  // of a pause
     Processor cpu;
+    Interface interface;
     std::array<Timer, kTimerCount> timers;
     Handshake handshake;
     std::optional<Resolver> resolver;  // while it runs, in a plan with that fault
@@ -307,6 +337,7 @@ class World {
     DiskFaults disk_faults;
     Garbler garbler;
     CrashOrder between_effects;      // in the middle of the next step
+    Load load;                       // clients
     std::unique_ptr<Application> actor;  // clients
   };
   static constexpr ProcessId kAnybody = UINT32_MAX;
@@ -315,7 +346,6 @@ class World {
   void AddHost(ProcessId id, const LocalClock& clock);
   void Schedule(Time at, const Happening& what) { queue_.Push(at, what); }
   void ScheduleFaults();
-  void ScheduleOperations(const Host& host);
   void Dispatch(const Happening& what);
   void Boot(Host& host);
   Application& ApplicationAt(Host& host);
@@ -335,8 +365,6 @@ class World {
   std::vector<ProcessId> SiblingsOf(ProcessId process) const;
   bool WithinBudget();
   void OnTimer(Host& host, const Happening& what);
-  void OnOperation(Host& host, uint32_t number);
-  void LookUp(Host& host, const v1::Operation& operation);
   void OnClockLook(Host& host);
   void OnCall(Host& host, uint32_t slot);
   void GrantWishes(Host& host);
@@ -350,6 +378,24 @@ class World {
     for (Observer* observer : observers_) (observer->*notification)(now_, arguments...);
   }
 
+  // ---- operations.cc; `number` is a position in the list of the host's application
+  void AddApplications(const MakeApplication& application);
+  void ScheduleOperations(const Host& host);
+  void OnOperation(Host& host, uint32_t number);
+  void LeaveOut(const Host& host, uint32_t number);
+  void LookUp(Host& host, const v1::Operation& operation);
+  void StartLoops(const Host& host);
+  void ScheduleRound(const Host& host, uint32_t number, Time at);
+  void OnRound(Host& host, uint32_t number);
+  void OnRoundEnded(const Host& host, uint32_t number);
+
+  // ---- bandwidth.cc
+  // Queues a message that leaves at `end`, and adds its wait to `fate`. REQUIRES: the network has a limit.
+  void AwaitBandwidth(Host& host, ConnectionEnd end, size_t bytes, Fate& fate);
+  void OnAtInterface(Happening what);
+  // Returns how long the bytes of the batch that begins on `lane` take. REQUIRES: the disk has a limit.
+  Duration ShareDiskBandwidth(Host& host, Lane lane);
+
   // ---- processors.cc
   // False if the input is to be taken now.
   bool Enqueue(Host& host, const Happening& what);
@@ -360,6 +406,13 @@ class World {
   void AwaitSlice(Host& host);
   // `planned` counts only if Plan.cpu applies to the host.
   void Spend(Host& host, Duration planned, Duration slow = 0) const;
+  bool IsWorking(const Host& host) const { return host.cpu.busy_until > now_; }
+  // Keeps an effect of the present step until the processor has done its work so far. REQUIRES: IsWorking(host).
+  void AwaitProcessor(Host& host, Output output);
+  // Carries out the effects that are due by `until`.
+  void ReleaseOutputs(Host& host, Time until);
+  // The process dies with the effects that still wait.
+  void DropOutputs(Host& host, bool machine);
 
   // ---- effects.cc: what a step asked for
   void CarryOut(Host& host, size_t count);
@@ -367,6 +420,7 @@ class World {
   void OnArm(Host& host, const Effects::TimerOp& op);
   void SetDeadline(Host& host, TimerId id);
   void OnSend(Host& host, const Effects::SendOp& op);
+  void LeaveOrHold(Host& host, const Held& send);
   FrameId FrameOf(const Effects::SendOp& op);
   void ForgetLatest();
   void OnDisk(Host& host, const Effects::DiskOp& op);
@@ -375,6 +429,8 @@ class World {
   void FoldEvent(const CoreEvent& event);
 
   // ---- disks.cc: batches under way
+  void BeginBatch(Host& host, Lane lane);
+  void ScheduleBatchEnd(const Host& host, Lane lane);
   Duration BatchTime(const Host& host, const Batch& batch) const;
   Duration OperationTime(FileOp::Kind kind, uint64_t draw) const;
   void OnDiskTime(Host& host, Lane lane);

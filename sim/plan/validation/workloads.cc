@@ -1,11 +1,65 @@
 #include "sim/plan/validation/workloads.h"
 
+#include <cstdint>
+
 #include "absl/strings/str_cat.h"
 #include "core/api/path.h"
+#include "core/base/time_text.h"
 #include "sim/plan/plan.h"
 
 namespace bramah::sim {
 namespace {
+
+constexpr uint32_t kInFlightMax = 10'000;
+constexpr uint32_t kPathsMax = 1'000'000;
+constexpr Duration kDistanceMin = kMicrosecond;
+
+// A loop needs an operation that names a node, and whose end the native client's application sees.
+bool MayRepeat(v1::Operation::Kind kind) { return NamesNode(kind) && !IsOfZooKeeper(kind); }
+
+// An `until` of 0 stands for the plan's duration.
+void CheckPeriod(const v1::Plan& plan, Time since, Time until, const Field& since_field, const Field& until_field,
+                 Complaints& bad) {
+  bad.Time(since, since_field);
+  bad.Time(until, until_field);
+  bad.Need(until == 0 || since < until, until_field, TimeText(until), " is not after since, ", TimeText(since));
+  bad.Need(since == 0 || since < plan.duration_ns(), since_field, TimeText(since), " is not before the plan's duration, ",
+           TimeText(plan.duration_ns()));
+}
+
+void CheckArrivals(const v1::Plan& plan, int i, Complaints& bad) {
+  const v1::Workload& workload = plan.workload(i);
+  const auto at = [i](const char* name) { return Field("workload", i, name); };
+  const bool closed = workload.in_flight() != 0;
+  const int ways = int{workload.every_ns() != 0} + int{workload.rate() != 0} + int{closed};
+  bad.Need(ways == 1, at(""), "needs exactly one of every, rate and in_flight");
+  const bool in_range = workload.every_ns() >= kDistanceMin && workload.every_ns() <= kTimeMax;
+  bad.Need(workload.every_ns() == 0 || in_range, at(".every_ns"), workload.every_ns(), " is not in ", kDistanceMin, "..",
+           kTimeMax);
+  bad.Most(workload.rate(), kSecond / kDistanceMin, at(".rate"));
+  bad.Most(workload.in_flight(), kInFlightMax, at(".in_flight"));
+  bad.Need(!closed || !workload.poisson(), at(".poisson"),
+           "a closed loop has no arrivals; use every or rate instead of in_flight");
+  bad.Need(!closed || MayRepeat(workload.kind()), at(".in_flight"), "applies only to operations of native clients on nodes");
+  CheckPeriod(plan, workload.since_ns(), workload.until_ns(), at(".since_ns"), at(".until_ns"), bad);
+}
+
+void CheckLoop(const v1::Operation& operation, int i, Complaints& bad) {
+  const auto at = [i](const char* name) { return Field("operation", i, name); };
+  bad.Time(operation.repeat_until_ns(), at(".repeat_until_ns"));
+  bad.Need(IsLoop(operation), at(".paths"), "applies only with repeat_until");
+  bad.Most(operation.paths(), kPathsMax, at(".paths"));
+  bad.Need(MayRepeat(operation.kind()), at(".repeat_until_ns"), "applies only to operations of native clients on nodes");
+  const bool is_single = operation.has_on() || !operation.expect().empty() || operation.has_expect_value();
+  bad.Need(!is_single, at(".repeat_until_ns"), "excludes on, expect and expect_value");
+}
+
+// Returns the expected number of operations into which the workload is expanded.
+uint64_t OperationsOf(const v1::Plan& plan, const v1::Workload& workload) {
+  if (workload.in_flight() > 0) return uint64_t{workload.clients()} * workload.in_flight();
+  const Duration length = EndOf(plan, workload) - workload.since_ns();
+  return workload.clients() * static_cast<uint64_t>(length / MeanDistanceOf(workload));
+}
 
 void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
   const v1::Workload& workload = plan.workload(i);
@@ -17,10 +71,10 @@ void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Need(workload.kind() != v1::Operation::REPLACE, at(".kind"), "REPLACE names replicas, so it cannot be a workload");
   bad.Need(!IsOfZooKeeper(workload.kind()) || !workload.prefix().empty(), at(".prefix"), "is needed to name znodes");
   const bool takes_over = workload.kind() == v1::Operation::TAKE_OVER;
-  bad.Need(!takes_over || workload.paths() <= plan.clients(), at(".paths"), "must not exceed the number of clients for TAKE_OVER");
-  const bool paced = workload.every_ns() >= 1'000 && workload.every_ns() <= kTimeMax;
-  bad.Need(paced, at(".every_ns"), workload.every_ns(), " is not in 1000..", kTimeMax);
-  bad.Most(workload.paths(), 1'000'000, at(".paths"));
+  bad.Need(!takes_over || workload.paths() <= plan.clients(), at(".paths"),
+           "must not exceed the number of clients for TAKE_OVER");
+  CheckArrivals(plan, i, bad);
+  bad.Most(workload.paths(), kPathsMax, at(".paths"));
   bad.Need(IsCellPath(absl::StrCat("/", workload.prefix(), "0")), at(".prefix"), "does not produce valid paths");
   bad.Time(workload.hold_ns(), at(".hold_ns"));
   bad.Time(workload.lock_delay_ns(), at(".lock_delay_ns"));
@@ -37,7 +91,18 @@ void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
 }  // namespace
 
 void CheckWorkloads(const v1::Plan& plan, Complaints& bad) {
-  for (int i = 0; i < plan.workload_size() && bad.status().ok(); ++i) CheckWorkload(plan, i, bad);
+  CheckPeriod(plan, plan.measure().since_ns(), plan.measure().until_ns(), "measure.since_ns", "measure.until_ns", bad);
+  for (int i = 0; i < plan.operation_size(); ++i) {
+    if (IsLoop(plan.operation(i)) || plan.operation(i).paths() != 0) CheckLoop(plan.operation(i), i, bad);
+  }
+  uint64_t operations = 0;
+  for (int i = 0; i < plan.workload_size(); ++i) {
+    CheckWorkload(plan, i, bad);
+    if (!bad.status().ok()) return;
+    operations += OperationsOf(plan, plan.workload(i));
+    bad.Need(operations <= kOperationsMax, Field("workload", i, ""), "brings the plan to about ", operations,
+             " operations, and the limit is ", kOperationsMax, "; shorten the duration or lower the rate");
+  }
 }
 
 }  // namespace bramah::sim

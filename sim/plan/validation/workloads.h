@@ -1,4 +1,4 @@
-// What the workloads of a plan must satisfy.
+// What the workloads and loops of a plan must satisfy, and the period in which their figures are measured.
 #ifndef BRAMAH_SIM_PLAN_VALIDATION_WORKLOADS_H_
 #define BRAMAH_SIM_PLAN_VALIDATION_WORKLOADS_H_
 
@@ -6,7 +6,7 @@
 
 namespace bramah::sim {
 
-// Adds the first fault of a workload to `bad`. REQUIRES: the rest of the plan is valid.
+// Adds to `bad` what is wrong with those. REQUIRES: the rest of the plan is valid.
 void CheckWorkloads(const v1::Plan& plan, Complaints& bad);
 
 }  // namespace bramah::sim
