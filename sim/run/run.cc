@@ -54,7 +54,7 @@ class Run : public Observer {
         operator_(plan, world_, nodes_, suite_.operators()),
         liveness_(world_, operator_, suite_.grants(), suite_.reporter(), [this](Time until) { return AdvanceTo(until); }),
         outcome_(plan, options),
-        traffic_(plan),
+        traffic_(outcome_.period()),
         expectations_(plan) {
     const auto record = [this](const cell::Cell& cell, const v1::Command& command) {
       programs_->Observe(number_, cell, command);

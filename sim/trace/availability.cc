@@ -6,30 +6,34 @@
 
 namespace bramah::sim {
 
-void Availability::Outages::Add(Duration length, Time end, Time measured_until) {
-  if (length <= 0) return;
-  lengths.Add(static_cast<uint64_t>(length));
-  total += std::min(end, measured_until) - std::min(end - length, measured_until);
+void Availability::Measured::AddOutage(Time begin, Time end, const MeasuredPeriod& period) {
+  const Time from = std::max(begin, period.since());
+  if (from >= end || from >= period.until()) return;
+  outages.Add(static_cast<uint64_t>(end - from));
+  masterless += std::min(end, period.until()) - from;
 }
 
-Duration Availability::PresentOutage(Time now) const {
-  return measuring_ ? now - *std::max_element(serves_until_.begin(), serves_until_.end()) : 0;
-}
+Time Availability::ServedUntil() const { return *std::max_element(serves_until_.begin(), serves_until_.end()); }
 
-Duration Availability::LongestOutage(Time now) const {
-  return std::max(static_cast<Duration>(outages_.lengths.max), PresentOutage(now));
-}
+Duration Availability::PresentOutage(Time now) const { return outages_count_ ? now - ServedUntil() : 0; }
+
+Duration Availability::LongestOutage(Time now) const { return std::max(longest_outage_, PresentOutage(now)); }
 
 void Availability::AddTo(Measures& measures, Time now) const {
-  Outages outages = outages_;
-  const Time until = world_->plan().duration_ns();
-  outages.Add(PresentOutage(now), now, until);
-  measures.times.insert({{"outage", outages.lengths}, {"read", reads_}, {"write", writes_}, {"grant", grants_}});
-  measures.counts.insert({{"measured_ns", static_cast<uint64_t>(std::min(now, until))},
-                          {"masterless_ns", static_cast<uint64_t>(outages.total)},
-                          {"calls_succeeded", calls_succeeded_},
-                          {"sessions_lost", sessions_lost_},
-                          {"locks_lost", locks_lost_}});
+  Measured measured = measured_;
+  measured.AddOutage(ServedUntil(), now, period_);
+  const Time until = std::min(now, period_.until());
+  const Time since = std::min(until, period_.since());
+  measures.times.insert(
+      {{"outage", measured.outages}, {"read", measured.reads}, {"write", measured.writes}, {"grant", measured.grants}});
+  measures.counts.insert({{"measured_since_ns", static_cast<uint64_t>(since)},
+                          {"measured_until_ns", static_cast<uint64_t>(until)},
+                          {"measured_ns", static_cast<uint64_t>(until - since)},
+                          {"masterless_ns", static_cast<uint64_t>(measured.masterless)},
+                          {"calls_succeeded", measured.calls_succeeded},
+                          {"elections", measured.elections},
+                          {"sessions_lost", measured.sessions_lost},
+                          {"locks_lost", measured.locks_lost}});
 }
 
 Duration Availability::SlowestCall(Time now) const {
@@ -41,28 +45,39 @@ Duration Availability::SlowestCall(Time now) const {
 void Availability::Attached(const World& world) {
   *this = Availability();
   world_ = &world;
+  period_ = MeasuredPeriod(world.plan());
   serves_until_.resize(world.replicas());
 }
 
 void Availability::Stepped(Time at, ProcessId process, const Node& node, const Input&, const Effects& effects) {
-  if (!world_->IsReplica(process)) return CountLosses(effects);
+  if (!world_->IsReplica(process)) return CountLosses(at, effects);
   for (const CoreEvent& event : effects.events()) {
     if (event.kind != CoreEvent::kBecameCandidate) continue;
     const bool is_new_term = terms_.insert(event.term).second;
     if (is_new_term) ++elections_;
+    if (is_new_term && period_.Covers(at)) ++measured_.elections;
   }
   const replica::ServerView& view = *node.server_view();
   if (view.phase != replica::Phase::kServing) return StopServing(at, process);
   const bool unlimited = view.authority_until == kNever || world_->plan().knobs().no_vote_promise();
   const Time until = unlimited ? kNever : world_->ClockOf(process).ToReal(view.authority_until);
   if (until <= at) return StopServing(at, process);
-  if (serves_until_[process] < at) outages_.Add(PresentOutage(at), at, world_->plan().duration_ns());
-  measuring_ = true;
+  if (!has_served_ || serves_until_[process] < at) BeginServing(at);
   serves_until_[process] = until;
 }
 
+void Availability::BeginServing(Time at) {
+  longest_outage_ = LongestOutage(at);
+  measured_.AddOutage(ServedUntil(), at, period_);
+  if (has_served_) return;
+  has_served_ = true;
+  outages_count_ = true;
+  const bool begins_anew = period_.BeginAtFirstService(at);
+  if (begins_anew) measured_ = Measured();
+}
+
 // A client drops its locks in the step in which its session ends.
-void Availability::CountLosses(const Effects& effects) {
+void Availability::CountLosses(Time at, const Effects& effects) {
   uint64_t dropped = 0;
   bool lost = false;
   for (const CoreEvent& event : effects.events()) {
@@ -71,8 +86,10 @@ void Availability::CountLosses(const Effects& effects) {
     lost = event.reason != v1::END_CLOSED && event.reason != v1::END_IDLE;
   }
   if (!lost) return;
-  ++sessions_lost_;
-  locks_lost_ += dropped;
+  const bool has_named_end = world_->plan().measure().until_ns() != 0;
+  if (at < period_.since() || (has_named_end && at > period_.until())) return;
+  ++measured_.sessions_lost;
+  measured_.locks_lost += dropped;
 }
 
 void Availability::StopServing(Time at, ProcessId process) {
@@ -87,7 +104,7 @@ void Availability::Crashed(Time at, ProcessId process, bool) {
 
 void Availability::Struck(Time at, const Strike& strike) {
   if (!strike.skipped.empty()) return;
-  measuring_ = true;
+  outages_count_ = true;
   if (strike.fault->kind() != v1::Fault::PAUSE) return;
   for (const ProcessId process : strike.processes) StopServing(at, process);
 }
@@ -104,8 +121,8 @@ void Availability::Answered(Time at, ProcessId process, CallId call, const v1::O
   if (!asked.mapped().may_wait) slowest_call_ = std::max(slowest_call_, latency);
   if (outcome.code() != v1::OK) return;
   const auto count = [&](Histogram& latencies) {
-    latencies.Add(static_cast<uint64_t>(latency));
-    if (at <= world_->plan().duration_ns()) ++calls_succeeded_;
+    if (period_.Covers(asked.mapped().at)) latencies.Add(static_cast<uint64_t>(latency));
+    if (period_.Covers(at)) ++measured_.calls_succeeded;
   };
   switch (asked.mapped().kind) {
     case v1::GET_CONTENTS:
@@ -114,7 +131,7 @@ void Availability::Answered(Time at, ProcessId process, CallId call, const v1::O
     case v1::GET_STAT_AT:
     case v1::READ_DIR:
     case v1::READ_DIR_AT:
-      return count(reads_);
+      return count(measured_.reads);
     case v1::SET_CONTENTS:
     case v1::SET_CONTENTS_AT:
     case v1::ADD:
@@ -123,9 +140,9 @@ void Availability::Answered(Time at, ProcessId process, CallId call, const v1::O
     case v1::DELETE_AT:
     case v1::SET_ACL:
     case v1::BATCH:
-      return count(writes_);
+      return count(measured_.writes);
     case v1::ACQUIRE:
-      return count(grants_);
+      return count(measured_.grants);
     default:
       return;
   }

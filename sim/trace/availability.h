@@ -1,4 +1,4 @@
-// Availability: measures how well the cell of a run served, from its start to its end.
+// Availability: measures how well the cell of a run served, in the whole run and in its measured period.
 #ifndef BRAMAH_SIM_TRACE_AVAILABILITY_H_
 #define BRAMAH_SIM_TRACE_AVAILABILITY_H_
 
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "sim/base/measures.h"
+#include "sim/trace/measured_period.h"
 #include "sim/world/observer.h"
 
 namespace bramah::sim {
@@ -24,8 +25,14 @@ class Availability : public Observer {
   // The terms in which a replica was a candidate, whether or not one won. Pre-votes do not count.
   uint64_t elections() const { return elections_; }
 
-  // Adds the times "outage", "read", "write" and "grant", and the counts "sessions_lost" and "locks_lost", of the run up to `now`.
-  // Also adds "masterless_ns" and "calls_succeeded", of the first "measured_ns": as for Traffic, those end with the plan's duration.
+  // The reference stays valid as long as this object. The beginning is final once the cell has served.
+  const MeasuredPeriod& period() const { return period_; }
+  // Adds the measures of that period, as far as it lies before `now`:
+  // - Its bounds and length are "measured_since_ns", "measured_until_ns" and "measured_ns".
+  // - The times "outage", "read", "write" and "grant" are of what begins in it, even if that ends later.
+  // - The counts "masterless_ns", "calls_succeeded" and "elections" are of what happens in it.
+  // - So are "sessions_lost" and "locks_lost". They go on to the end of the run unless the plan names the period's end, because a
+  //   client may learn of a loss only after the faults.
   void AddTo(Measures& measures, Time now) const;
 
   // Starts anew.
@@ -33,7 +40,7 @@ class Availability : public Observer {
   void Stepped(Time at, ProcessId process, const Node& node, const Input&, const Effects& effects) override;
   void Crashed(Time at, ProcessId process, bool) override;
   void Struck(Time at, const Strike& strike) override;
-  void Lifted(Time) override { measuring_ = true; }
+  void Lifted(Time) override { outages_count_ = true; }
   void Restored(Time, const cell::Cell&) override { terms_.clear(); }
   void Called(Time at, ProcessId process, const Call& call, std::string_view) override;
   void Answered(Time at, ProcessId process, CallId call, const v1::Outcome& outcome) override;
@@ -47,32 +54,41 @@ class Availability : public Observer {
     v1::CommandKind kind = v1::NONE;
     bool may_wait = false;  // for another holder
   };
-  struct Outages {
-    void Add(Duration length, Time end, Time measured_until);
+  // What has happened in the measured period.
+  struct Measured {
+    // Adds the part of a time without a master that concerns `period`.
+    void AddOutage(Time begin, Time end, const MeasuredPeriod& period);
 
-    Histogram lengths;
-    Duration total = 0;  // of their measured parts
+    Histogram outages;
+    Duration masterless = 0;
+    Histogram reads;
+    Histogram writes;
+    Histogram grants;
+    uint64_t calls_succeeded = 0;
+    uint64_t elections = 0;
+    uint64_t sessions_lost = 0;
+    uint64_t locks_lost = 0;
   };
 
+  // When the latest master stopped serving, or will stop unless it renews its lease; 0 if there has been none.
+  Time ServedUntil() const;
   // How long the cell has been without a master at `now`; 0 or less if it has one.
   Duration PresentOutage(Time now) const;
+  void BeginServing(Time at);
   void StopServing(Time at, ProcessId process);
-  void CountLosses(const Effects& effects);
+  void CountLosses(Time at, const Effects& effects);
 
   const World* world_ = nullptr;
   std::vector<Time> serves_until_;  // by replica
-  bool measuring_ = false;
-  Outages outages_;  // those that have ended
+  bool has_served_ = false;
+  bool outages_count_ = false;   // for LongestOutage
+  Duration longest_outage_ = 0;  // of those that have ended
   std::map<std::pair<ProcessId, CallId>, Asked> calls_;  // in flight
   Duration slowest_call_ = 0;
   std::set<Term> terms_;  // of this incarnation's elections
   uint64_t elections_ = 0;
-  Histogram reads_;
-  Histogram writes_;
-  Histogram grants_;
-  uint64_t calls_succeeded_ = 0;
-  uint64_t sessions_lost_ = 0;
-  uint64_t locks_lost_ = 0;
+  MeasuredPeriod period_;
+  Measured measured_;
 };
 
 }  // namespace bramah::sim

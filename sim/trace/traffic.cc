@@ -5,7 +5,13 @@
 namespace bramah::sim {
 
 void Traffic::Stepped(Time at, ProcessId, const Node&, const Input&, const Effects& effects) {
-  if (at > until_) return;
+  if (counted_since_ != period_.since()) {
+    counted_since_ = period_.since();
+    messages_ = {};
+    bytes_ = {};
+    syncs_ = 0;
+  }
+  if (!period_.Covers(at)) return;
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op == Effects::Op::kSend) ++messages_[static_cast<uint8_t>(effects.send(ref).kind)];
   }

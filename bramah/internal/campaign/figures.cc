@@ -93,7 +93,8 @@ std::string Figures::AvailabilityLine() const {
   };
   return absl::StrCat("longest outage ", text(outage_), ", slowest call ", text(call_), ", ",
                       CountWithNoun(elections_, "election"),
-                      sessions_closed_ == 0 ? "" : ", " + CountWithNoun(sessions_closed_, "session") + " closed by a master");
+                      sessions_closed_ == 0 ? "" : ", " + CountWithNoun(sessions_closed_, "session") + " closed by a master",
+                      " (whole run)");
 }
 
 std::string Figures::CasesLine() const {
