@@ -122,7 +122,7 @@ std::optional<Failure> GlobalOptions::ReadEnvironment() const {
   return std::nullopt;
 }
 
-// Programs that read JSON expect one object on stderr, the error.
+// A program that reads JSON is spared this warning, which it would get with every command.
 void GlobalOptions::WarnOfPlaintext(const Context& context) const {
   if (plaintext_) setenv("BRAMAH_PLAINTEXT", "1", 1);  // for the commands that this one runs
   const char* const accepted = std::getenv("BRAMAH_PLAINTEXT");

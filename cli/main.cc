@@ -124,10 +124,11 @@ bool ConnectsToCell(const CLI::App& app) {
   return verb != "manual" && verb != "server" && verb != "proxy" && verb != "sim" && verb != "log";
 }
 
-// Programs that read JSON expect one object on stderr, the error.
+// An empty value changes what the command does, and scripts are where variables go unset, so JSON output warns of it too. A
+// misspelt variable is only a guess, which a program that reads JSON would get with every command.
 void WarnOfSlips(const Context& context, const LostValues& lost) {
-  if (context.json) return;
   for (const Problem& problem : lost.warnings) Warn(context, problem.cause, problem.remedy);
+  if (context.json) return;
   for (const Misspelling& found : FindMisspellings(environ))
     Warn(context, found.variable + " is set but not recognized", "did you mean " + found.meant + "?");
 }

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -72,6 +73,30 @@ TEST(EnvironmentTest, AMisspeltVariableIsPointedOut) {
   EXPECT_EQ(principal.code, 0);
   EXPECT_EQ(principal.err, "bramah: warning: BRAMAH_PRINCIPLE is set but not recognized; did you mean BRAMAH_PRINCIPAL?\n");
   EXPECT_EQ(Bramah({"sim", "checkers", "-o", "json"}, {{"BRAMAH_PRINCIPLE", "ann"}}).err, "");
+}
+
+// Each command ends before it connects. SubcommandsTest shows that all options of these types are found.
+TEST(EnvironmentTest, AnEmptyValueWarnsInTextAndInJsonAndChangesNothingElse) {
+  const std::map<std::string, std::vector<std::string>> commands = {
+      {"--tls", {"ls", "no-path"}},     {"--principal", {"ls", "no-path"}}, {"--cells", {"sim", "checkers"}},
+      {"--token", {"lock", "no-path"}}, {"--trace", {"sim", "replay", "no-such-plan"}},
+  };
+  for (const auto& [option, command] : commands) {
+    const std::string cause = option + " is empty, so it names nothing";
+    const std::map<std::string, std::string> warnings = {
+        {"text", "bramah: warning: " + cause + "; give it a value, or omit it\n"},
+        {"json", R"({"warning":{"code":"warning","message":")" + cause + R"(","remedy":"give it a value, or omit it"}})" + "\n"}};
+    for (const auto& [form, warning] : warnings) {
+      const Environment environment = {{"BRAMAH_OUTPUT", form}, {"BRAMAH_ENDPOINTS", "127.0.0.1:1"}};
+      std::vector<std::string> args = command;
+      const Finished without = Bramah(args, environment);
+      args.insert(args.end(), {option, ""});
+      const Finished with = Bramah(args, environment);
+      EXPECT_EQ(with.err, warning + without.err);
+      EXPECT_EQ(with.out, without.out) << option;
+      EXPECT_EQ(with.code, without.code) << option;
+    }
+  }
 }
 
 // The malformed path ends the command before it connects.

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -165,9 +166,10 @@ class CellUp {
   void StartDashboard() {
     std::vector<std::string> line = {replicas_.program(), "dashboard", "-o", context_.json ? "json" : "text"};
     line.insert(line.end(), {"--endpoints", absl::StrJoin(directory_.plan().Endpoints(), ",")});
-    line.insert(line.end(), {"--tls", tls_ == nullptr ? "" : certificates_.UserPath()});
-    if (tls_ == nullptr) line.insert(line.end(), {"--principal", context_.principal});
-    if (const int error = dashboard_.Start({.argv = line, .environment = {}, .own_group = true}); error != 0) {
+    // An empty option causes a warning, but an empty variable does not. The variables replace those of the user.
+    std::map<std::string, std::string> environment = {{"BRAMAH_TLS", tls_ == nullptr ? "" : certificates_.UserPath()}};
+    if (tls_ == nullptr) environment["BRAMAH_PRINCIPAL"] = context_.principal;
+    if (const int error = dashboard_.Start({.argv = line, .environment = environment, .own_group = true}); error != 0) {
       Warn(context_, std::string("cannot start the dashboard: ") + std::strerror(error), "run 'bramah dashboard' yourself");
     }
   }
