@@ -44,6 +44,20 @@ TEST_F(ReplayTest, WarnsOfAValidPlanThatIsProbablyAMistake) {
   EXPECT_THAT(warning("knobs { lease: 12ms }"), HasSubstr("a lease shorter than a heartbeat"));
 }
 
+TEST_F(ReplayTest, EveryCommandWarnsOfAPlanWithoutADuration) {
+  const std::string plan = scratch_ + "/plan";
+  std::ofstream(plan) << "replicas: 1";
+  for (const char* form : {"text", "json"}) {
+    for (std::vector<std::string> args : std::vector<std::vector<std::string>>{
+             {"plan", plan}, {"replay", plan}, {"run", "--plan", plan, "--seeds", "0..1"}, {"diff", plan, plan}}) {
+      args.insert(args.begin(), {"-o", form, "sim"});
+      const Finished run = Run(args);
+      EXPECT_EQ(run.code, 0) << args[3];
+      EXPECT_THAT(run.err, HasSubstr(plan + " has no duration")) << args[3] << " " << form;
+    }
+  }
+}
+
 TEST_F(ReplayTest, NoOutputOverwritesThePlan) {
   const std::string plan = scratch_ + "/plan";
   std::filesystem::copy_file(kFrozenClock, plan);

@@ -142,11 +142,21 @@ absl::Status CompleteWrittenPlan(v1::Plan& plan) {
   return absl::OkStatus();
 }
 
+// A plan with a trace hash was saved from a run, and shrinking may have removed its duration.
+bool LacksDuration(const SimArgs& args, const v1::Plan& plan) {
+  const auto is_duration = [](const sim::Override& change) { return change.field.name() == "duration"; };
+  const bool is_set_later = std::any_of(args.overrides.begin(), args.overrides.end(), is_duration);
+  return plan.duration_ns() == 0 && plan.trace_hash().empty() && !is_set_later;
+}
+
 // Of what is valid, but hardly what its author meant.
-void WarnOfLikelyMistakes(const Context& context, const std::string& path, const v1::Plan& plan) {
-  const auto is_idle = [&plan](const v1::Workload& workload) { return workload.clients() == 0 || plan.duration_ns() == 0; };
+void WarnOfLikelyMistakes(const Context& context, const SimArgs& args, const std::string& path, const v1::Plan& plan) {
+  if (LacksDuration(args, plan)) {
+    Warn(context, path + " has no duration, so its faults and workloads end at time 0", "add one, as in 'duration: 10s'");
+  }
+  const auto is_idle = [](const v1::Workload& workload) { return workload.clients() == 0; };
   if (std::any_of(plan.workload().begin(), plan.workload().end(), is_idle)) {
-    Warn(context, path + " has a workload without any operation", "set duration, and clients in the plan and in the workload");
+    Warn(context, path + " has a workload without any operation", "set clients in the plan and in the workload");
   }
   const auto lacks_unit = [](const v1::Fault& fault) {
     const bool delays = fault.kind() == v1::Fault::SLOW_LINK || fault.kind() == v1::Fault::SLOW_DISK;
@@ -205,7 +215,7 @@ std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args,
     Warn(context, path + " expects lock.two_believers, which is excused when clocks exceed their error bound", "pass --judge-beliefs");
   }
   plan = *std::move(parsed);
-  WarnOfLikelyMistakes(context, path, plan);
+  WarnOfLikelyMistakes(context, args, path, plan);
   WarnOfOtherVersion(context, path, IsOtherVersion(writer) ? writer : args.from_version);
   return std::nullopt;
 }
