@@ -235,7 +235,7 @@ struct BadPlan {
 
 TEST(ParsePlanTest, NamesWhatIsWrong) {
   const BadPlan kBad[] = {
-      {"nonsense: 1", "line 6, column 9: Message type \"bramah.v1.Plan\" has no field named \"nonsense\"."},
+      {"nonsense: 1", "line 6: unknown field \"nonsense\""},
       {"version: 2", "line 6, column 8: Non-repeated field \"version\" is specified multiple times."},
       {"fault { kind: CRASH_PROCESS process: \"r4\" }", "fault[0].process: unknown process \"r4\""},
       {"fault { kind: CRASH_PROCESS process: \"c3\" }", "fault[0].process: unknown process \"c3\""},

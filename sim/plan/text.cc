@@ -1,14 +1,17 @@
 // The file form of plans.
 #include <google/protobuf/io/tokenizer.h>
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/text_format.h>
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "sim/plan/name_check.h"
 #include "sim/plan/plan.h"
 
 namespace bramah::sim {
@@ -22,13 +25,34 @@ class FirstError : public google::protobuf::io::ErrorCollector {
 #else
   void RecordError(int line, int column, absl::string_view message) override {
 #endif
-    if (text_.empty()) text_ = absl::StrCat("line ", line + 1, ", column ", column + 1, ": ", message);
+    if (!text_.empty()) return;
+    text_ = absl::StrCat("line ", line + 1, ", column ", column + 1, ": ", message);
+    place_ = {line, column};
   }
   const std::string& text() const { return text_; }
+  // Returns the line and the column of the error, both from 0.
+  std::pair<int, int> place() const { return place_; }
 
  private:
   std::string text_;
+  std::pair<int, int> place_;
 };
+
+// Returns why the parser has refused `text`: a wrong name up to the place of its `error`, or else the parser's own words.
+std::string ExplainParseError(std::string_view text, const FirstError& error) {
+  google::protobuf::io::ArrayInputStream stream(text.data(), static_cast<int>(text.size()));
+  FirstError bad_token;
+  google::protobuf::io::Tokenizer tokens(&stream, &bad_token);
+  tokens.set_comment_style(google::protobuf::io::Tokenizer::SH_COMMENT_STYLE);
+  NameCheck names;
+  while (tokens.Next()) {
+    const google::protobuf::io::Tokenizer::Token& token = tokens.current();
+    if (!bad_token.text().empty() || std::pair(token.line, token.column) > error.place()) break;
+    const std::string problem = names.Take(token);
+    if (!problem.empty()) return absl::StrCat("line ", token.line + 1, ": ", problem);
+  }
+  return error.text();
+}
 
 // "line 7: " for a complaint that begins with an item, such as "fault[2].on: ..."; otherwise empty.
 std::string LineOfItem(absl::string_view complaint, const google::protobuf::TextFormat::ParseInfoTree& places) {
@@ -72,7 +96,7 @@ absl::StatusOr<v1::Plan> ParsePlan(std::string_view text, absl::Status (*complet
   parser.RecordErrorsTo(&error);
   google::protobuf::TextFormat::ParseInfoTree places;
   parser.WriteLocationsTo(&places);
-  if (!parser.ParseFromString(std::string(text), &plan)) return absl::InvalidArgumentError(error.text());
+  if (!parser.ParseFromString(std::string(text), &plan)) return absl::InvalidArgumentError(ExplainParseError(text, error));
   absl::Status status = complete == nullptr ? absl::OkStatus() : complete(plan);
   if (status.ok()) status = ValidatePlan(plan);
   if (!status.ok()) return absl::InvalidArgumentError(absl::StrCat(LineOfItem(status.message(), places), status.message()));
