@@ -34,6 +34,7 @@ TEST_F(DiffTest, ARunEqualsItselfInEveryForm) {
   for (const char* script :
        {"b diff plan plan", "b diff plan trace", "b diff old trace", "b diff plan old", R"(sed 's/$/\r/' trace | b diff - plan)",
         R"(sed '1s/^/\xef\xbb\xbf/' trace | b diff trace -)", "cat plan | b diff - --vary no_pre_vote=true,true",
+        R"({ echo; sed 's/^{/ {\n/' trace; echo ' '; } | b diff - plan)",
         "cat plan | b diff 3 3 --plan -", "b plan 3 --duration 1s | b diff - 3 --duration 1s --set no_pre_vote=true"}) {
     const Finished run = Shell(script);
     EXPECT_EQ(run.code, 0) << script << ": " << run.err;

@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/hash.h"
+#include "sim/diff/key_order.h"
 #include "sim/trace/part_text.h"
 
 namespace bramah::sim {
@@ -27,8 +28,8 @@ TracedStep TracedStepOf(uint64_t number, const nlohmann::ordered_json& step) {
   // The fields of the input stand beside those of the step itself.
   nlohmann::ordered_json input = step;
   for (const char* other : {"at_ns", "process", "effects", "step", "last"}) input.erase(other);
-  TracedStep traced{number, step["at_ns"].get<Time>(), TraceField(step, "process"), PartText(input), {}};
-  for (const nlohmann::ordered_json& effect : step["effects"]) traced.effects.push_back(PartText(effect));
+  TracedStep traced{number, step["at_ns"].get<Time>(), TraceField(step, "process"), PartText(InWrittenKeyOrder(input)), {}};
+  for (const nlohmann::ordered_json& effect : step["effects"]) traced.effects.push_back(PartText(InWrittenKeyOrder(effect)));
   return traced;
 }
 

@@ -17,7 +17,8 @@
 
 namespace bramah::sim {
 
-// A step of a trace as text for people. The texts of its input and effects are those of PartText.
+// A step of a trace as text for people. The texts of its input and effects are those of PartText, whatever order the
+// keys have in the trace.
 struct TracedStep {
   uint64_t number = 0;  // The position in the trace, from 1.
   Time at = 0;

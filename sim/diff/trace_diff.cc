@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "sim/diff/key_order.h"
 
 namespace bramah::sim {
 namespace {
@@ -50,7 +51,7 @@ void DescribeDifferentPart(const ComparedPart& part, TraceDiff& diff) {
 
 // Compares the present steps of two traces. Steps that differ as JSON but not as text count as equal.
 std::optional<ComparedPart> ComparePresentSteps(const TraceReader& a, const TraceReader& b) {
-  if (a.step() == b.step()) return std::nullopt;
+  if (IsEqualInAnyKeyOrder(a.step(), b.step())) return std::nullopt;
   return FirstDifferentPart(TracedStepOf(a.steps(), a.step()), TracedStepOf(b.steps(), b.step()));
 }
 

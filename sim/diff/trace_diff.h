@@ -1,4 +1,5 @@
-// Finds the first step at which two traces differ. Headers, step numbers and the mark of the last step are not compared.
+// Finds the first step at which two traces differ. Headers, step numbers, the mark of the last step, the order of keys and
+// spacing are not compared.
 #ifndef BRAMAH_SIM_DIFF_TRACE_DIFF_H_
 #define BRAMAH_SIM_DIFF_TRACE_DIFF_H_
 

@@ -6,11 +6,14 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "sim/plan/plan.h"
 #include "sim/run/run.h"
+#include "sim/trace/part_text.h"
 #include "sim/world/observer.h"
 
 namespace bramah::sim {
@@ -124,6 +127,86 @@ TEST(DiffTracesTest, IgnoresTheFieldsThatEarlierReleasesLack) {
   const TraceDiff diff = DiffOfTexts(kOldTraceHeader + step, kOldTraceHeader + WithFields(step, R"(,"step":1,"last":true)"));
   EXPECT_EQ(diff.equal_steps, 1U);
   EXPECT_TRUE(diff.equal());
+}
+
+// Returns `trace` with sorted keys. `indent` is as for dump: -1 keeps each object on one line.
+std::string WithSortedKeys(const std::string& trace, int indent = -1) {
+  std::string sorted;
+  for (const absl::string_view line : absl::StrSplit(trace, '\n', absl::SkipEmpty())) {
+    absl::StrAppend(&sorted, nlohmann::json::parse(line).dump(indent), "\n");
+  }
+  return sorted;
+}
+
+std::vector<std::string> RespeltTraces(const std::string& trace) {
+  return {WithSortedKeys(trace), WithSortedKeys(trace, 2), absl::StrReplaceAll(WithSortedKeys(trace, 0), {{"\n", "\r\n"}}),
+          " \n" + absl::StrReplaceAll(trace, {{"\n", " \n\t\n  "}, {",\"effects\":", " , \"effects\" : "}})};
+}
+
+// Returns the trace of a short run without faults.
+std::string TraceOfShortRun(const std::string& knobs) {
+  std::string text;
+  RunOptions options;
+  options.trace = [&text](const std::string& line) { absl::StrAppend(&text, line, "\n"); };
+  RunPlan(ParsePlan("version: 1 duration_ns: 500000000 replicas: 3 clients: 1 knobs {" + knobs + "}").value(), options);
+  return text;
+}
+
+// Returns all that `sim diff` would print of a difference.
+std::string TextOfDifference(const TraceDiff& diff) {
+  std::string text = absl::StrCat(diff.equal_steps, " ", diff.part, " ", diff.column);
+  for (const TraceDiff::Side& side : diff.sides) {
+    std::vector<TracedStep> steps = {side.step.value()};
+    for (const StepCause& cause : side.causes) steps.push_back(cause.step);
+    absl::StrAppend(&text, "\n", side.excerpt);
+    for (const TracedStep& step : steps) absl::StrAppend(&text, "\n", step.number, step.input, absl::StrJoin(step.effects, "|"));
+  }
+  return text;
+}
+
+TEST(DiffTracesTest, IgnoresTheOrderOfKeysAndSpacing) {
+  const std::string trace = TraceOfShortRun("");
+  const uint64_t steps = ReadWholeTrace(trace).first;
+  for (const std::string& respelt : RespeltTraces(trace)) {
+    EXPECT_EQ(ReadWholeTrace(respelt), std::pair(steps, TraceEnd::kWhole));
+    EXPECT_EQ(DiffOfTexts(trace, respelt).equal_steps, steps);
+    EXPECT_EQ(ReadWholeTrace(respelt.substr(0, respelt.size() - 20)), std::pair(steps - 1, TraceEnd::kTruncated));
+  }
+}
+
+TEST(DiffTracesTest, ExplainsADifferenceAlikeInEverySpelling) {
+  const std::string a = TraceOfShortRun("");
+  const std::string b = TraceOfShortRun("no_pre_vote: true");
+  const TraceDiff diff = DiffOfTexts(a, b);
+  ASSERT_FALSE(diff.sides[1].causes.empty());
+  const std::string expected = TextOfDifference(diff);
+  for (const std::string& respelt : RespeltTraces(a)) EXPECT_EQ(TextOfDifference(DiffOfTexts(respelt, b)), expected);
+  for (const std::string& respelt : RespeltTraces(b)) EXPECT_EQ(TextOfDifference(DiffOfTexts(a, respelt)), expected);
+}
+
+TEST(DiffTracesTest, ComparesUnknownFieldsAtEveryDepth) {
+  const std::map<std::string, std::string> parts = {
+      {"'y':[{'b':2,'a':1},3],'x':0", ""},        {"'y':[{'b':1,'a':2},3],'x':0", "effect 1"},
+      {"'x':0,'y':[3,{'a':1,'b':2}]", "effect 1"}, {"'x':0,'y':[{'a':1,'c':2},3]", "effect 1"},
+      {"'x':0,'y':[{'a':1,'b':2}]", "effect 1"},   {"'x':0,'y':[{'a':1,'b':2},3],'z':0", "effect 1"},
+  };
+  const auto trace = [](const std::string& fields) { return kOldTraceHeader + OldStep("r1", "'boot'", "{" + fields + "}"); };
+  for (const auto& [fields, part] : parts) {
+    EXPECT_EQ(DiffOfTexts(trace("'x':0,'y':[{'a':1,'b':2},3]"), trace(fields)).part, part) << fields;
+  }
+}
+
+TEST(TracedStepTest, ShowsFieldsInTheOrderInWhichTheSimulatorWritesThem) {
+  TraceReader trace = ReaderOfText(TraceOfSeed(1), 1 << 16);
+  while (trace.Next()) {
+    std::vector<std::string> effects;
+    for (const nlohmann::ordered_json& effect : trace.step()["effects"]) effects.push_back(PartText(effect));
+    nlohmann::ordered_json input = trace.step();
+    for (const char* other : {"at_ns", "process", "effects"}) input.erase(other);
+    const TracedStep shown = TracedStepOf(trace.steps(), trace.step());
+    ASSERT_EQ(shown.input, PartText(input));
+    ASSERT_EQ(shown.effects, effects);
+  }
 }
 
 TEST(RecentStepsTest, FollowsCausesBackUntilTheyAreForgotten) {

@@ -3,17 +3,22 @@
 #include <algorithm>
 #include <string_view>
 
+#include "absl/strings/ascii.h"
+
 namespace bramah::sim {
 namespace {
 
 constexpr size_t kTraceHeaderMax = 4 << 10;
 constexpr size_t kTraceLineMax = 256 << 20;
 
-// Returns whether the JSON in `line` is nested deeper than any trace. Copying and printing JSON recurse, so deep nesting would
-// overflow the stack.
-bool IsNestedTooDeeply(const std::string& line) {
-  constexpr int kDepthMax = 16;
-  int depth = 0;
+// How the brackets of some JSON text nest.
+struct JsonNesting {
+  int open = 0;     // How many more were opened than closed.
+  int deepest = 0;  // The most that were open at a time.
+};
+
+JsonNesting NestingOfJson(absl::string_view line) {
+  JsonNesting nesting;
   bool quoted = false;
   for (size_t at = 0; at < line.size(); ++at) {
     const char c = line[at];
@@ -22,18 +27,20 @@ bool IsNestedTooDeeply(const std::string& line) {
     } else if (c == '"') {
       quoted = !quoted;
     } else if (!quoted && (c == '{' || c == '[')) {
-      ++depth;
-      if (depth > kDepthMax) return true;
+      ++nesting.open;
+      nesting.deepest = std::max(nesting.deepest, nesting.open);
     } else if (!quoted && (c == '}' || c == ']')) {
-      --depth;
+      --nesting.open;
     }
   }
-  return false;
+  return nesting;
 }
 
 // Returns the JSON object in `line`, or null if `line` is anything else.
 nlohmann::ordered_json ParseTraceLine(const std::string& line) {
-  if (IsNestedTooDeeply(line)) return nullptr;
+  // No trace is nested deeper. Comparing, copying and printing JSON recurse, so deep nesting would overflow the stack.
+  constexpr int kDepthMax = 16;
+  if (NestingOfJson(line).deepest > kDepthMax) return nullptr;
   nlohmann::ordered_json json = nlohmann::ordered_json::parse(line, nullptr, /*allow_exceptions=*/false);
   if (!json.is_object()) return nullptr;
   return json;
@@ -64,8 +71,8 @@ bool TraceReader::Next() {
   return end_ == TraceEnd::kNotYet;
 }
 
-void TraceReader::ReadLine(size_t bytes_max) {
-  line_.clear();
+absl::string_view TraceReader::AppendLine(size_t bytes_max) {
+  const size_t begin = line_.size();
   while (!exhausted_ && line_.size() <= bytes_max) {
     const auto from = piece_.begin() + static_cast<ptrdiff_t>(taken_);
     const auto to = std::find_if(from, piece_.end(), [](char c) { return c == '\n' || c == '\r'; });
@@ -76,14 +83,31 @@ void TraceReader::ReadLine(size_t bytes_max) {
       exhausted_ = piece_.empty();
     } else {
       taken_ = static_cast<size_t>(to - piece_.begin()) + 1;
-      if (!line_.empty()) return;
+      break;
     }
+  }
+  return absl::string_view(line_).substr(begin);
+}
+
+void TraceReader::ReadObject(size_t bytes_max) {
+  absl::string_view first;
+  while (first.empty()) {
+    line_.clear();
+    first = absl::StripAsciiWhitespace(AppendLine(bytes_max));
+    if (exhausted_ || line_.size() > bytes_max) break;
+  }
+  if (first.empty() && exhausted_) line_.clear();
+  // Only an indented object goes on in the next lines. Any other line that lacks its end is damaged.
+  int open = first == "{" ? 1 : 0;
+  while (open > 0 && !exhausted_ && line_.size() <= bytes_max) {
+    line_ += '\n';
+    open += NestingOfJson(AppendLine(bytes_max)).open;
   }
 }
 
 TraceEnd TraceReader::ReadHeader() {
   constexpr std::string_view kBegin = R"({"format":"bramah-trace")";
-  ReadLine(kTraceHeaderMax);
+  ReadObject(kTraceHeaderMax);
   const nlohmann::ordered_json header = ParseTraceLine(line_);
   const bool begins_like_header = !line_.empty() && kBegin.starts_with(line_.substr(0, kBegin.size()));
   if (header.is_null() && exhausted_ && begins_like_header) return TraceEnd::kTruncated;
@@ -95,7 +119,7 @@ TraceEnd TraceReader::ReadHeader() {
 }
 
 TraceEnd TraceReader::ReadStep() {
-  ReadLine(kTraceLineMax);
+  ReadObject(kTraceLineMax);
   if (was_last_) return line_.empty() ? TraceEnd::kWhole : TraceEnd::kDamaged;
   if (line_.empty()) return marks_last_ || steps_ == 0 ? TraceEnd::kTruncated : TraceEnd::kUnmarked;
   step_ = ParseTraceLine(line_);

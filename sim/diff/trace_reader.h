@@ -1,5 +1,5 @@
-// TraceReader: reads a trace of any release (docs/traces.md) step by step, and holds one line in memory at a time. The input may
-// be any bytes: what is not a whole trace ends with a reason.
+// TraceReader: reads a trace of any release (docs/traces.md) step by step, and holds one step in memory at a time. The input may
+// be any bytes: what is not a whole trace ends with a reason. A step takes one line, or several if a tool has indented it.
 #ifndef BRAMAH_SIM_DIFF_TRACE_READER_H_
 #define BRAMAH_SIM_DIFF_TRACE_READER_H_
 
@@ -8,6 +8,8 @@
 #include <nlohmann/json.hpp>
 #include <string>
 #include <utility>
+
+#include "absl/strings/string_view.h"
 
 namespace bramah::sim {
 
@@ -33,7 +35,7 @@ class TraceReader {
   // Returns the present step without its fields `step` and `last`. Its field `at_ns` is unsigned, `process` and `input` are
   // strings, and `effects` is an array of objects.
   const nlohmann::ordered_json& step() const { return step_; }
-  // Returns the line of the present step as it stands in the trace.
+  // Returns the text of the present step as it stands in the trace.
   const std::string& line() const { return line_; }
   // Returns how many steps were read, which is the number of the present one.
   uint64_t steps() const { return steps_; }
@@ -42,9 +44,11 @@ class TraceReader {
   const std::string& plan_hash() const { return plan_hash_; }
 
  private:
-  // Sets line_ to the next line that is not empty. Stops somewhat after `bytes_max` if the line is longer. At the end of the
-  // input, line_ is what is left, and may be empty.
-  void ReadLine(size_t bytes_max);
+  // Appends the next line to line_, and returns a view of it there. Stops somewhat after line_ has reached `bytes_max`.
+  absl::string_view AppendLine(size_t bytes_max);
+  // Sets line_ to the next line that is not blank, or to all lines of an indented object. Stops somewhat after `bytes_max` if
+  // that is longer. At the end of the input, line_ is what is left, and may be empty.
+  void ReadObject(size_t bytes_max);
   // ReadHeader and ReadStep return kNotYet if they succeed.
   TraceEnd ReadHeader();
   TraceEnd ReadStep();

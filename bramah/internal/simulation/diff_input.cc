@@ -14,6 +14,8 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "bramah/internal/simulation/plan_file.h"
 #include "net_real/base/input.h"
 
@@ -61,15 +63,25 @@ std::optional<Failure> DiffInput::Open(const std::string& path) {
   plan_path_ = path;
   fd_ = path == "-" ? dup(STDIN_FILENO) : open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (fd_ < 0) return Unreadable();
-  unread_ = Read();
+  unread_ = ReadBeginning();
   if (failure_.has_value()) return failure_;
   if (unread_.empty()) return Failure{net_real::kExitBadData, "bad_trace", path + " is empty", "pass a seed, a plan or a trace"};
   if (unread_.starts_with(kUtf8ByteOrderMark)) unread_.erase(0, kUtf8ByteOrderMark.size());
-  is_trace_ = unread_.starts_with('{');
+  is_trace_ = absl::StartsWith(absl::StripLeadingAsciiWhitespace(unread_), "{");
   if (is_trace_) return std::nullopt;
   const bool can_be_read_again = path != "-" && IsOfRegularFile(fd_);
   if (can_be_read_again) return std::nullopt;
   return CopyPlan();
+}
+
+std::string DiffInput::ReadBeginning() {
+  std::string text;
+  while (absl::StripLeadingAsciiWhitespace(text).empty() && text.size() < kDiffReadBytes) {
+    const std::string piece = Read();
+    if (piece.empty()) break;
+    text += piece;
+  }
+  return text;
 }
 
 std::optional<Failure> DiffInput::CopyPlan() {

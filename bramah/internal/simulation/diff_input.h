@@ -39,6 +39,8 @@ class DiffInput {
   const std::optional<Failure>& failure() const { return failure_; }
 
  private:
+  // Reads until there is more than white space, which a pipe may deliver by itself.
+  std::string ReadBeginning();
   // Reads the rest of a plan that can be read only once, and copies the whole plan to a file in memory for `plan_path_`.
   std::optional<Failure> CopyPlan();
   // Describes the error in errno.
