@@ -64,6 +64,7 @@ enum class Stream : uint64_t {
   kPrograms = 60,     // entity: part of the plan
   kZkClient = 44,     // entity: client, ordinal: draw since its process started
   kPods = 61,         // entity: time of a look
+  kBitFlip = 90,      // entity: process, ordinal: the fault's amount
   kSuperLogin = 62,   // whether ZooKeeper clients can log in as a superuser
   kLoop = 63,         // entity: client << 32 | operation, ordinal: time of the round
 };

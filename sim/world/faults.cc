@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/disk/bit_flip.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
 #include "sim/plan/trigger_names.h"
@@ -237,9 +238,13 @@ void World::StrikeProcess(const Strike& strike, Host& host) {
       if (plan_.pods() && !founded && !plan_.full_strength())
         return Notify(&Observer::Weakened, "BIT_FLIP spared " + host.name + ", because pods need every founder to found a cell");
       const FileKind kind = fault.file() == v1::Fault::LOG_FILE ? FileKind::kSegment : FileKind::kSnapshot;
-      const auto flipped = host.disk.FlipBit(fault.amount(), fault.file() == v1::Fault::ANY_FILE ? std::nullopt : std::optional(kind));
+      const std::optional<FileKind> aim = fault.file() == v1::Fault::ANY_FILE ? std::nullopt : std::optional(kind);
+      const uint64_t draw = Draw(plan_.seed(), Stream::kBitFlip, host.id, fault.amount());
+      const std::optional<uint64_t> choice = plan_.full_strength() ? FindHarmfulFlip(host.disk, draw, aim) : fault.amount();
+      const auto flipped = host.disk.FlipBit(choice.value_or(draw), aim);
       if (!flipped && plan_.full_strength()) Notify(&Observer::Weakened, "BIT_FLIP found no data at " + host.name);
       if (!flipped) return;
+      if (!choice) Notify(&Observer::Weakened, "BIT_FLIP hit nothing that " + host.name + " would still read at a start");
       TakeEffect(strike.number);
       Notify(&Observer::DiskRotted, host.id);
       Notify(&Observer::Noted, host.name + ": flipped " + *flipped);

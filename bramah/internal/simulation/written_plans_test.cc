@@ -1,5 +1,6 @@
 // A written plan runs as it is written, and its summary says where it did not.
 #include <fstream>
+#include <set>
 #include <sstream>
 #include <string>
 
@@ -276,6 +277,46 @@ TEST_F(WrittenPlanTest, AFaultBeforeTheFirstStartIsACaveatAndExcusesNothing) {
     EXPECT_THAT(summary_, HasSubstr("weakened: " + kind));
     EXPECT_THAT(summary_, Not(HasSubstr("excused")));
   }
+}
+
+class WrittenFlipTest : public WrittenPlanTest {
+ protected:
+  // Flips a bit at r2, which then restarts. Returns the place of the bit.
+  std::string Flip(const std::string& settings, const std::string& fields, const std::string& more_faults = "") {
+    EXPECT_EQ(RunText(absl::StrCat("duration: 4s replicas: 3 clients: 1 ", settings, " workload { kind: SET every: 100ms }",
+                                   "fault { kind: BIT_FLIP process: 'r2' at: 3s ", fields, " }", more_faults,
+                                   "fault { kind: CRASH_PROCESS process: 'r2' at: 3001ms for: 100ms }")),
+              "ok");
+    const size_t begin = timeline_.find("flipped ");
+    return begin == std::string::npos ? "" : timeline_.substr(begin, timeline_.find('\n', begin) - begin);
+  }
+};
+
+TEST_F(WrittenFlipTest, EachSeedAndAmountDamagesAnotherBitThatTheReplicaNeeds) {
+  for (const std::string file : {"ANY_FILE", "LOG_FILE", "SNAPSHOT_FILE"}) {
+    // Segments are small, so that the snapshot has replaced some of them.
+    const char* const knobs = file == "SNAPSHOT_FILE" ? "knobs { snapshot_after_entries: 12 segment_bytes: 16384 }" : "";
+    std::set<std::string> places;
+    for (int i = 0; i < 6; ++i) {
+      places.insert(Flip(absl::StrCat(knobs, " seed: ", i / 3), absl::StrCat("file: ", file, " amount: ", i % 3)));
+      EXPECT_THAT(summary_, Not(HasSubstr("weakened"))) << file << i;
+      EXPECT_THAT(timeline_, HasSubstr("r2 halted")) << file << i;
+    }
+    EXPECT_EQ(places.size(), 6U) << file;
+  }
+}
+
+TEST_F(WrittenFlipTest, ASecondFlipDoesNotRepairTheFirst) {
+  Flip("", "", "fault { kind: BIT_FLIP process: 'r2' at: 3s }");
+  EXPECT_THAT(timeline_, HasSubstr("r2 halted"));
+}
+
+TEST_F(WrittenFlipTest, AFlipThatCanDoNoHarmIsACaveat) {
+  EXPECT_EQ(Flip("", "file: SNAPSHOT_FILE"), "");
+  EXPECT_THAT(summary_, HasSubstr("weakened: BIT_FLIP found no data at r2"));
+  Flip("knobs { snapshot_after_entries: 12 }", "file: SNAPSHOT_FILE",
+       "fault { kind: BIT_FLIP process: 'r2' at: 3s file: SNAPSHOT_FILE }");
+  EXPECT_THAT(summary_, HasSubstr("weakened: BIT_FLIP hit nothing that r2 would still read at a start"));
 }
 
 TEST_F(WrittenPlanTest, AProxyWithoutAClientIsACaveat) {
