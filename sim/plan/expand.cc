@@ -4,6 +4,7 @@
 
 #include "sim/plan/exponential.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/regions.h"
 #include "sim/plan/streams.h"
 
 namespace bramah::sim {
@@ -101,6 +102,7 @@ void Write(const v1::Plan& plan, const Draft& draft, v1::Operation* operation) {
 
 // Sorted before it is written: what is done one after the other then lies side by side in memory.
 v1::Plan Expand(const v1::Plan& plan) {
+  if (NamesRegion(plan)) return Expand(ResolveRegions(plan));
   if (plan.workload_size() == 0) return plan;
   std::vector<Draft> drafts;
   for (const v1::Operation& operation : plan.operation()) drafts.push_back({.at = operation.at_ns(), .given = &operation});

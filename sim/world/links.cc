@@ -8,9 +8,10 @@
 
 namespace bramah::sim {
 
-Links::Links(uint64_t seed, const v1::Network& network, uint32_t processes, uint32_t others)
+Links::Links(uint64_t seed, const v1::Network& network, uint32_t processes, uint32_t others, RegionMap regions)
     : seed_(seed),
       network_(network),
+      regions_(std::move(regions)),
       processes_(processes),
       all_(processes + others),
       paths_(size_t{processes} * processes + (others == 0 ? 0 : size_t{all_} * all_)),
@@ -39,7 +40,7 @@ Fate Links::Next(ProcessId from, ProcessId to, uint64_t hash) {
   Fate fate;
   const Path path = InForce(link);
   if (path.hold > 0 && path.cuts == 0) {
-    fate.delay = std::exchange(paths_[link].hold, 0);
+    fate.delay = std::exchange(paths_[link].hold, 0) + regions_.Delay(from, to);
     fate.late = fate.held = true;
     return fate;
   }
@@ -51,15 +52,16 @@ Fate Links::Next(ProcessId from, ProcessId to, uint64_t hash) {
     fate.breaks = !fate.lost && point < broken;
     fate.duplicate = !fate.lost && !fate.breaks && point < broken + network_.duplicate_ppm();
   }
-  fate.delay = path.slow + DrawDelay(Scramble(draw ^ 3));
-  fate.late = fate.delay > path.slow + network_.delay_max_ns();
-  if (fate.duplicate) fate.second_delay = path.slow + DrawDelay(Scramble(draw ^ 4));
+  const Duration added = path.slow + regions_.Delay(from, to);
+  fate.delay = added + DrawDelay(Scramble(draw ^ 3));
+  fate.late = fate.delay > added + network_.delay_max_ns();
+  if (fate.duplicate) fate.second_delay = added + DrawDelay(Scramble(draw ^ 4));
   return fate;
 }
 
 Duration Links::Delay(ProcessId from, ProcessId to, uint64_t key) const {
   const size_t link = Index(from, to);
-  return InForce(link).slow + DrawDelay(Draw(seed_, Stream::kDial, link, key));
+  return InForce(link).slow + regions_.Delay(from, to) + DrawDelay(Draw(seed_, Stream::kDial, link, key));
 }
 
 bool Links::Stops(ProcessId from, ProcessId to, MessageKind kind) const {

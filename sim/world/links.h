@@ -11,6 +11,7 @@
 #include "core/base/time.h"
 #include "core/wire/kinds.h"
 #include "sim/plan/plan.pb.h"
+#include "sim/plan/regions.h"
 #include "sim/world/event_queue.h"
 
 namespace bramah::sim {
@@ -28,7 +29,7 @@ struct Fate {
 class Links {
  public:
   // `others` come after the `processes` of the plan, whose fates do not depend on them.
-  Links(uint64_t seed, const v1::Network& network, uint32_t processes, uint32_t others = 0);
+  Links(uint64_t seed, const v1::Network& network, uint32_t processes, uint32_t others = 0, RegionMap regions = {});
 
   // The fate of the next copy of a message with this hash. Not const: it counts repetitions.
   Fate Next(ProcessId from, ProcessId to, uint64_t hash);
@@ -41,6 +42,14 @@ class Links {
   bool StopsAny(ProcessId from, ProcessId to) const { return IsCut(from, to) || InForce(Index(from, to)).drops > 0; }
   // What faults add to the delay of each message.
   Duration SlownessOf(ProcessId from, ProcessId to) const { return InForce(Index(from, to)).slow; }
+  // The whole delay of a message that is not late, at most: that of the network, of the regions and of faults.
+  Duration LongestDelay(ProcessId from, ProcessId to) const {
+    return network_.delay_max_ns() + regions_.Delay(from, to) + SlownessOf(from, to);
+  }
+  // The same for a message and its response.
+  Duration LongestRoundTrip(ProcessId a, ProcessId b) const { return LongestDelay(a, b) + LongestDelay(b, a); }
+  // Neither Heal nor Spare shortens the delays between regions.
+  const RegionMap& regions() const { return regions_; }
   // How messages fare at present.
   const v1::Network& network() const { return network_; }
   void Cut(ProcessId from, ProcessId to, int by) { paths_[Index(from, to)].cuts += by; }
@@ -57,7 +66,7 @@ class Links {
     const v1::Fault*& latest = paths_[Index(from, to)].resolver;
     if (by > 0 || latest == fault) latest = by > 0 ? fault : nullptr;
   }
-  // No cuts, no slow links, no loss, nothing mistaken; delays of at most `delay_max`.
+  // No cuts, no slow links, no loss, nothing mistaken; the network delays by at most `delay_max`.
   void Heal(Duration delay_max);
   // Suspends the faults of the links among `core`, and of no others.
   void Spare(const std::vector<ProcessId>& core);
@@ -91,6 +100,7 @@ class Links {
 
   uint64_t seed_;
   v1::Network network_;
+  RegionMap regions_;
   uint32_t processes_;
   uint32_t all_;  // with the others
   std::vector<Path> paths_;

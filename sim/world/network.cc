@@ -26,7 +26,7 @@ auto Locate(auto& connections, ConnId conn) {
 }
 
 bool IsTooLate(const Links& links, ProcessId from, ProcessId to, Duration delay) {
-  return delay > links.SlownessOf(from, to) + links.network().delay_max_ns() + kHandshakeLegMax;
+  return delay > links.LongestDelay(from, to) + kHandshakeLegMax;
 }
 
 uint64_t PacketKey(ConnectionEnd end, uint64_t what) { return uint64_t{end.connection} << 3 | uint64_t{end.side} << 2 | what; }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/base/keyed.h"
+#include "sim/plan/plan.h"
 #include "sim/world/event_queue.h"
 #include "sim/world/frames.h"
 #include "sim/world/links.h"
@@ -112,6 +113,22 @@ v1::Network Lossy() {
   network.set_late_ppm(100'000);
   network.set_late_max_ns(1'000);
   return network;
+}
+
+TEST(LinksTest, TheDelayBetweenRegionsOutlastsCalmsAndHealing) {
+  const v1::Plan plan = ParsePlan(R"(version: 1 replicas: 2 region { name: "a" process: "r1" } region { name: "b" process: "r2" }
+      network { delay_min_ns: 10 delay_max_ns: 10 link { from: "a" to: "b" delay_ns: 300 } })")
+                            .value();
+  Links links(1, plan.network(), 2, 0, RegionMap(plan));
+  links.Slow(0, 1, 5'000);
+  EXPECT_EQ(links.Next(0, 1, 7).delay, 5'310);
+  EXPECT_FALSE(links.Next(0, 1, 7).late);
+  EXPECT_EQ(links.Delay(1, 0, 7), 310);
+  EXPECT_EQ(links.LongestRoundTrip(0, 1), 5'620);
+  links.Spare({0, 1});
+  EXPECT_EQ(links.Next(0, 1, 7).delay, 310);
+  links.Heal(/*delay_max=*/2);
+  EXPECT_EQ(links.Next(1, 0, 7).delay, 302);
 }
 
 TEST(LinksTest, FatesHaveTheirRatesAndDelaysTheirRange) {

@@ -62,7 +62,7 @@ World::World(const v1::Plan& plan, NodeFactory factory, Observer* observer, cons
       observer_(observer),
       replicas_(plan.replicas()),
       processes_(plan.replicas() + plan.clients()),
-      links_(plan.seed(), plan.network(), processes_, StrangersOf(plan)),
+      links_(plan.seed(), plan.network(), processes_, StrangersOf(plan), RegionMap(plan)),
       disk_times_(plan.disk()),
       took_effect_(static_cast<size_t>(plan.fault_size())) {
   std::vector<LocalClock> clocks = MakeClocks(plan);

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/hash.h"
+#include "sim/plan/regions.h"
 
 namespace bramah::programs {
 namespace {
@@ -152,7 +153,8 @@ bool Program::AwaitsLock(uint32_t cell, const std::string& path) const {
 
 void Program::Soon(std::function<void()> work) {
   const uint64_t draw = host_.Random();
-  const auto longest = static_cast<uint64_t>(6 * world_.plan.network().delay_max_ns() + world_.plan.disk().sync_max_ns());
+  const Duration delay = world_.plan.network().delay_max_ns() + sim::LongestLinkDelay(world_.plan);
+  const auto longest = static_cast<uint64_t>(6 * delay + world_.plan.disk().sync_max_ns());
   host_.After(absl::Nanoseconds(draw / 4 % (1 + (longest >> draw % 4))), std::move(work));
 }
 

@@ -8,9 +8,11 @@
 #include "core/api/path.h"
 #include "sim/plan/condition.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/regions.h"
 #include "sim/plan/trigger_names.h"
 #include "sim/plan/validation/complaints.h"
 #include "sim/plan/validation/quorums.h"
+#include "sim/plan/validation/regions.h"
 #include "sim/plan/validation/workloads.h"
 
 namespace bramah::sim {
@@ -432,7 +434,9 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
     const bool honest = drift >= -bound && drift <= bound;
     bad.Need(honest || plan.clocks_lie(), at(".drift_ppm"), drift, " is beyond the bound ", bound, ", but clocks_lie is not set");
   }
+  if (bad.status().ok()) CheckRegions(plan, bad);
   if (!bad.status().ok()) return bad.status();  // unchecked knobs could overflow the limits
+  if (NamesRegion(plan)) return ValidatePlan(ResolveRegions(plan));
   const SlewLimits slews(plan);
   for (int i = 0; i < plan.fault_size() && bad.status().ok(); ++i) CheckFault(plan, i, slews, bad);
   if (bad.status().ok()) CheckLostDisks(plan, bad);

@@ -251,8 +251,7 @@ bool HolderChecker::IsQuick(ProcessId from, ProcessId to) const {
   const Links& links = world_.links();
   if (links.StopsAny(from, to) || links.StopsAny(to, from)) return false;
   if (links.IsMistaken(from, to) || !world_.CanFind(from, to)) return false;
-  const auto slowness = std::max(links.SlownessOf(from, to), links.SlownessOf(to, from));
-  return links.network().delay_max_ns() + slowness <= late_ / 2;
+  return std::max(links.LongestDelay(from, to), links.LongestDelay(to, from)) <= late_ / 2;
 }
 
 }  // namespace bramah::sim
