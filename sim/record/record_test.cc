@@ -77,6 +77,16 @@ TEST(RecordTest, ChangesNoTraceHashAndShowsOneBelieverInCorrectRuns) {
   EXPECT_GT(beliefs, 50U);
 }
 
+TEST(RecordTest, TheLanesOfAProcessNameItsRegion) {
+  const auto json = RecordingJson(RecordRun(PlanOfThreeWith(R"(region { name: "<b>\"west" process: "r2" })"), {}), 1'000);
+  int named = 0;
+  for (const auto& lane : json["lanes"]) {
+    EXPECT_EQ(lane.value("region", ""), lane["process"] == "r2" ? "<b>\"west" : "");
+    named += lane.contains("region") ? 1 : 0;
+  }
+  EXPECT_GT(named, 0);
+}
+
 TEST(RecordTest, ABeliefEndsWithTheLeaseThoughThePausedClientTakesNoStep) {
   v1::Plan plan = FrozenClockPlan();
   plan.mutable_fault(0)->set_kind(v1::Fault::PAUSE);

@@ -126,6 +126,7 @@ struct Recording {
   bool of_service = false;  // a user's service runs at the clients
   Outage outage;            // the longest
   std::vector<std::string> processes;
+  std::map<ProcessId, std::string> regions;  // of the processes that are in one
   std::map<SessionId, ProcessId> sessions;  // with their clients
   Lanes lanes;
   std::vector<StoryLine> story;

@@ -122,6 +122,8 @@ ordered_json LanesJson(const Recording& recording, size_t items_max, ordered_jso
                             {"calls", is_calls && !involved && !(recording.of_service && !key.path.empty())},
                             {"involved", involved},
                             {"spans", std::move(list)}});
+    if (!process.empty() && recording.regions.contains(key.process))
+      ranked[rank].back()["region"] = recording.regions.at(key.process);
   }
   for (size_t rank = 1; rank < ranked.size(); ++rank) ranked[0].insert(ranked[0].end(), ranked[rank].begin(), ranked[rank].end());
   return ranked[0];

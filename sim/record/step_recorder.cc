@@ -13,7 +13,11 @@ void StepRecorder::Attached(const World& world) {
   none.timers.fill(kNoStep);
   none.disks.fill(kNoStep);
   causes_.assign(world.processes_with_strangers(), none);
-  for (ProcessId process = 0; process < causes_.size(); ++process) recording_.processes.push_back(world.NameOf(process));
+  for (ProcessId process = 0; process < causes_.size(); ++process) {
+    recording_.processes.push_back(world.NameOf(process));
+    const std::string_view region = world.links().regions().NameOf(process);
+    if (!region.empty()) recording_.regions[process] = region;
+  }
 }
 
 void StepRecorder::Stepping(ProcessId process, const Node&, const Input& input) {

@@ -46,6 +46,14 @@ std::string DifferenceOfMembers(const v1::Configuration& before, const v1::Confi
   return absl::StrJoin(parts, ", ");
 }
 
+// "west (r1 r2 c1)" if the processes are those of a region.
+std::string TargetsText(const World& world, const std::vector<ProcessId>& processes) {
+  const RegionMap& regions = world.links().regions();
+  const std::string region(processes.empty() ? "" : regions.NameOf(processes.front()));
+  const std::string names = NamesText(world, processes);
+  return !region.empty() && regions.ProcessesIn(region) == processes ? absl::StrCat(region, " (", names, ")") : names;
+}
+
 }  // namespace
 
 std::string NamesText(const World& world, const std::vector<ProcessId>& processes) {
@@ -189,8 +197,8 @@ std::string Narrator::StrikeText(const Strike& strike) const {
   std::string kind = v1::Fault::Kind_Name(strike.fault->kind());
   if (!strike.fault->message().empty()) absl::StrAppend(&kind, " of ", strike.fault->message());
   if (!strike.from.empty())
-    return absl::StrCat(kind, " from ", NamesText(*world_, strike.from), " to ", NamesText(*world_, strike.to));
-  return strike.processes.empty() ? kind : absl::StrCat(kind, " ", NamesText(*world_, strike.processes));
+    return absl::StrCat(kind, " from ", TargetsText(*world_, strike.from), " to ", TargetsText(*world_, strike.to));
+  return strike.processes.empty() ? kind : absl::StrCat(kind, " ", TargetsText(*world_, strike.processes));
 }
 
 void Narrator::Struck(Time at, const Strike& strike) {

@@ -41,6 +41,25 @@ std::vector<std::string> UnusualSettings(const v1::Plan& plan) {
   return settings;
 }
 
+// Says which processes are in each region and which in none, and how far apart the regions are.
+std::vector<std::string> RegionSettings(const World& world) {
+  std::vector<std::string> settings;
+  const RegionMap& regions = world.links().regions();
+  for (const v1::Region& region : world.plan().region()) {
+    const std::vector<ProcessId> processes = regions.ProcessesIn(region.name());
+    settings.push_back(
+        absl::StrCat("the region ", region.name(), " has ", processes.empty() ? "no process" : NamesText(world, processes)));
+  }
+  const std::vector<ProcessId> nowhere = regions.ProcessesIn("");
+  if (!nowhere.empty())
+    settings.push_back(absl::StrCat("no region has ", NamesText(world, nowhere), ", so no link delays their messages"));
+  for (const v1::Link& link : world.plan().network().link()) {
+    const std::string where = link.from() == link.to() ? "inside " + link.from() : "between " + link.from() + " and " + link.to();
+    settings.push_back(absl::StrCat("messages ", where, " take ", TimeText(link.delay_ns()), " longer"));
+  }
+  return settings;
+}
+
 // "LOCK /l for 5s, shared"
 std::string OperationText(v1::Operation operation) {
   std::string text = v1::Operation::Kind_Name(operation.kind());
@@ -78,6 +97,7 @@ PlanNarrator::PlanNarrator(Narrator::Tell tell, const v1::Plan& written) : tell_
 void PlanNarrator::Attached(const World& world) {
   world_ = &world;
   for (const std::string& setting : UnusualSettings(world.plan())) tell_(0, phrase::kSetting + setting);
+  for (const std::string& setting : RegionSettings(world)) tell_(0, phrase::kSetting + setting);
   for (const std::string& workload : workloads_) tell_(0, phrase::kWorkload + workload);
   for (const v1::Clock& clock : world.plan().clock()) {
     if (clock.drift_ppm() != 0) tell_(0, absl::StrCat(phrase::kClock, clock.process(), " runs ", DriftText(clock.drift_ppm())));

@@ -12,7 +12,16 @@ const STACK_MAX = 4;
  * Consecutive spans that look alike.
  * @typedef {{from: number, to: number, style: string, text: string, spans: Span[]}} Bar
  */
-/** @typedef {{y: number, label: string, heading: boolean, involved: boolean, bars: Bar[]}} Row */
+/**
+ * Only the heading of a process has a `region`.
+ * @typedef {{y: number, label: string, heading: boolean, involved: boolean, bars: Bar[], region?: string}} Row
+ */
+
+/** @type {(lane: Lane) => string | undefined} */
+export const regionOfGroup = (lane) => (lane.group === lane.process ? lane.region : undefined);
+
+/** @type {(name: string, region: string | undefined) => string} */
+export const withRegion = (name, region) => (region ? `${name} in ${region}` : name);
 
 /** @type {(span: Span, time: number) => boolean} */
 export const covers = (span, time) => span[0] <= time && (time < orForever(span[1]) || time === span[0]);
@@ -108,7 +117,8 @@ export function layOut(lanes, from, to) {
   for (const lane of lanes) {
     stack(lane.spans, from, to, (to - from) / 12).forEach((bars, level) => {
       const { involved } = lane;
-      if (lane.group !== group) rows.push({ y: rows.length * ROW, label: lane.group, heading: true, involved, bars: [] });
+      const region = regionOfGroup(lane);
+      if (lane.group !== group) rows.push({ y: rows.length * ROW, label: lane.group, heading: true, involved, bars: [], region });
       group = lane.group;
       rows.push({ y: rows.length * ROW, label: level === 0 ? lane.label : "", heading: false, involved, bars });
     });

@@ -1,5 +1,5 @@
 // Draws rows on a canvas.
-import { covers, LABELLED_INSTANTS, leaseText, ROW } from "./layout.js";
+import { covers, LABELLED_INSTANTS, leaseText, ROW, withRegion } from "./layout.js";
 
 export const GUTTER = 190;
 const FONT = "11px system-ui, sans-serif";
@@ -89,7 +89,8 @@ export class Painter {
       pen.font = `bold ${FONT}`;
     }
     const colour = row.heading ? (row.involved ? "bad" : "text") : "faint";
-    const label = row.heading && row.involved ? `${row.label} (involved)` : row.label;
+    const name = withRegion(row.label, row.region);
+    const label = row.heading && row.involved ? `${name} (involved)` : name;
     this.text(label, row.heading ? 4 : 14, row.y + ROW / 2, row.heading ? this.width : GUTTER - 18, colour);
     pen.font = FONT;
     let painted = -1;

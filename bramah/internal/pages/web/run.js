@@ -1,7 +1,7 @@
 // The page of a run.
 import { button, download, el, figures, headline, table } from "./dom.js";
 import { LaneChart } from "./lanes.js";
-import { covers, leaseText } from "./layout.js";
+import { covers, leaseText, regionOfGroup, withRegion } from "./layout.js";
 import { describeLogs } from "./logs.js";
 import { countUntil, timeText } from "./numbers.js";
 import { chromeTrace } from "./perfetto.js";
@@ -204,7 +204,7 @@ class RunPage {
     const state = lanes.flatMap((lane) =>
       lane.spans
         .filter((span) => covers(span, view.cursor))
-        .map((span) => [lane.group, lane.label, span[3] + leaseText(span), timeText(span[0])]),
+        .map((span) => [withRegion(lane.group, regionOfGroup(lane)), lane.label, span[3] + leaseText(span), timeText(span[0])]),
     );
     panels.state.replaceChildren(table(["", "lane", `at ${timeText(view.cursor, 6)}`, "since"], state.slice(0, STATE_ROWS_MAX)));
     const story = this.story();
