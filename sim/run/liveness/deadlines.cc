@@ -6,6 +6,7 @@
 #include "core/base/rate_watch.h"
 #include "core/cell/cell.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/regions.h"
 #include "sim/run/nodes.h"
 
 namespace bramah::sim {
@@ -13,21 +14,80 @@ namespace {
 
 // Of one operation: a handle, a lock, and both given back.
 constexpr uint64_t kEntriesPerTask = 4;
+// An upper bound on the bytes of a message or a log record, without the contents of a file.
+constexpr uint64_t kEnvelopeBytes = 256;
+
+// The longest round trip between the process and a replica or a proxy. Faults add at most `slowness_max`, because nothing is due
+// over a link that is slower.
+Duration RoundTripOf(const World& world, ProcessId process, Duration slowness_max) {
+  const Links& links = world.links();
+  const ProcessId servers = world.replicas() + (world.IsReplica(process) ? 0 : world.plan().proxies());
+  Duration slowness = 0;
+  for (ProcessId server = 0; server < servers; ++server) {
+    slowness = std::max(slowness, links.SlownessOf(process, server) + links.SlownessOf(server, process));
+  }
+  return 2 * (links.network().delay_max_ns() + LongestLinkDelay(world.plan())) + std::min(slowness, slowness_max);
+}
+
+// The time that processors, interfaces and disks spend on a round of short messages. The leader takes a step for the request, for
+// its disk and for each response, and a follower takes two. Each of them writes a record.
+Duration CostOfRound(const v1::Plan& plan) {
+  const auto time_at = [](uint64_t bytes, uint64_t rate) {
+    return rate == 0 ? 0 : static_cast<Duration>(bytes * kSecond / rate);
+  };
+  const uint64_t bytes = 2 * kEnvelopeBytes * (plan.replicas() + 1);
+  return plan.cpu().step_ns() * (plan.replicas() + 3) + plan.cpu().byte_ns() * static_cast<Duration>(bytes) +
+         time_at(bytes, plan.network().interface_bytes_per_second()) +
+         time_at(4 * kEnvelopeBytes, plan.disk().bytes_per_second());
+}
+
+// Contents may have to reach a master and then the followers, in a snapshot and in the log. The master's interface and processor
+// carry them once for each follower. A disk writes them to a snapshot and reads them back. It writes the log twice, because it
+// first fills each segment with zeros, and prepares one segment ahead.
+Duration CarryingTime(const v1::Plan& plan, uint64_t bytes) {
+  const auto time_at = [](uint64_t amount, uint64_t rate) {
+    return rate == 0 ? 0 : static_cast<Duration>(std::min<uint64_t>(amount / rate + 1, kTimeMax / kSecond)) * kSecond;
+  };
+  const uint64_t at_master = 2 * bytes * (plan.replicas() + 1);
+  const auto cpu_rate = static_cast<uint64_t>(plan.cpu().byte_ns() == 0 ? 0 : kSecond / plan.cpu().byte_ns());
+  const uint64_t segment = MakeServerConfig(plan, ReplicaId(1)).storage.segment_bytes;
+  return time_at(4 * bytes, plan.network().bytes_per_second()) + time_at(at_master, plan.network().interface_bytes_per_second()) +
+         time_at(at_master, cpu_rate) + time_at(2 * (4 * bytes + 2 * segment), plan.disk().bytes_per_second());
+}
+
+bool BytesTakeTime(const v1::Plan& plan) {
+  return plan.network().bytes_per_second() > 0 || plan.network().interface_bytes_per_second() > 0 ||
+         plan.disk().bytes_per_second() > 0 || plan.cpu().byte_ns() > 0;
+}
+
+// A loop writes its contents again and again, so each of these entries may be one of its rounds.
+Duration LoopBytesTime(const v1::Plan& plan, uint64_t entries) {
+  if (!BytesTakeTime(plan)) return 0;
+  uint64_t largest = 0;
+  for (const v1::Operation& operation : plan.operation()) {
+    if (IsLoop(operation)) largest = std::max<uint64_t>(largest, operation.bytes());
+  }
+  return largest == 0 ? 0 : CarryingTime(plan, entries * largest);
+}
 
 // A message and its answer, which may wait for the sync before its own, and for a heartbeat that repeats it.
 Duration RoundTime(const World& world) {
-  Duration slowest = 0;
-  for (ProcessId id = 0; id < world.replicas(); ++id) slowest = std::max(slowest, world.DiskDelayOf(id));
   const Timing timing = TimingOf(world.plan());
+  Duration slowest = 0;
+  Duration round_trip = 0;
+  for (ProcessId id = 0; id < world.replicas(); ++id) {
+    slowest = std::max(slowest, world.DiskDelayOf(id));
+    round_trip = std::max(round_trip, RoundTripOf(world, id, timing.election_min));
+  }
   const Duration sync =
       world.disk_times().write_max_ns() + world.disk_times().sync_max_ns() + std::min(slowest, timing.election_min);
-  return 2 * world.links().network().delay_max_ns() + 2 * sync + timing.heartbeat;
+  return round_trip + 2 * sync + timing.heartbeat + CostOfRound(world.plan());
 }
 
-// With the wait for the rate limiter.
+// With the wait for the rate limiter, and a way to the master that crosses regions before and after a proxy or a relay.
 Duration PacedRoundTime(const World& world) {
   const uint32_t rate = LimitsOf(world.plan()).request_rate;
-  return RoundTime(world) + (rate > 0 ? kSecond / rate : 0);
+  return RoundTime(world) + 4 * LongestLinkDelay(world.plan()) + (rate > 0 ? kSecond / rate : 0);
 }
 
 // The sessions of dead ZooKeeper clients keep their places in a full cell until they expire.
@@ -56,7 +116,7 @@ Duration SettlingTime(const v1::Plan& plan) {
 Duration FindMasterTime(const World& world, ProcessId client) {
   const v1::Plan& plan = world.plan();
   const client::ClientConfig config = MakeClientConfig(plan, client - world.replicas() + 1);
-  const Duration one_try = config.retry_max + 4 * world.links().network().delay_max_ns();
+  const Duration one_try = config.retry_max + 2 * RoundTripOf(world, client, config.stall) + plan.cpu().accept_ns();
   const auto servers =
       static_cast<int64_t>(config.endpoints.size() + config.proxies.size() + (plan.seed_list() ? plan.replicas() : 0));
   const Duration search = 2 * servers * (one_try + config.stall) + (plan.balancer() ? one_try * 14 * plan.replicas() : 0);
@@ -92,12 +152,11 @@ Duration EntriesTime(const World& world, uint64_t entries) {
   return static_cast<Duration>((entries + window - 1) / window) * RoundTime(world);
 }
 
-// Each may have to reach a master and then a follower, in a snapshot and in the log.
 Duration BytesTime(const v1::Plan& plan) {
-  if (plan.network().bytes_per_second() == 0) return 0;
+  if (!BytesTakeTime(plan)) return 0;
   uint64_t bytes = 0;
   for (const v1::Operation& operation : plan.operation()) bytes += operation.bytes();
-  return static_cast<Duration>(4 * bytes / plan.network().bytes_per_second() + 1) * kSecond;
+  return CarryingTime(plan, bytes);
 }
 
 // The replica is dialled, a snapshot that met a full disk is written again after 5 s, and the log follows.
@@ -107,7 +166,8 @@ Duration CatchUpTime(const World& world) {
     const replica::ServerView* const view = ServerAt(world, id);
     if (view != nullptr && view->ready) entries = std::max(entries, view->log->last().value());
   }
-  return CampaignTime(world.plan()) + 5 * kSecond + EntriesTime(world, entries) + BytesTime(world.plan());
+  const v1::Plan& plan = world.plan();
+  return CampaignTime(plan) + 5 * kSecond + EntriesTime(world, entries) + BytesTime(plan) + LoopBytesTime(plan, entries);
 }
 
 // At worst all take turns at one lock, which a lost holder has left with a lock-delay.

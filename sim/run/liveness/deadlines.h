@@ -28,7 +28,7 @@ Duration RepeatTime(const World& world, ProcessId client);
 Duration LapseTime(const World& world);
 // Until the log has carried so many entries more.
 Duration EntriesTime(const World& world, uint64_t entries);
-// Until links of limited bandwidth have carried the files of the plan.
+// Until connections, interfaces, disks and processors of limited speed have carried the files of the plan.
 Duration BytesTime(const v1::Plan& plan);
 // Until an empty replica has the leader's state.
 Duration CatchUpTime(const World& world);

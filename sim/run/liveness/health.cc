@@ -3,18 +3,36 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "core/base/time_text.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/timing.h"
 #include "sim/run/nodes.h"
 
 namespace bramah::sim {
+namespace {
+
+// A process that restarts forgets the addresses that it has reached. A disk of limited bandwidth is as slow as its backlog.
+bool LinksChangeByThemselves(const v1::Plan& plan) {
+  const auto misresolves = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::RESOLVER; };
+  return std::ranges::any_of(plan.fault(), misresolves) || plan.disk().bytes_per_second() > 0;
+}
+
+}  // namespace
 
 Health::Health(const World& world)
     : world_(world),
       election_(ElectionMinOf(world.plan())),
       servers_(world.replicas() + world.plan().proxies()),
+      links_change_by_themselves_(LinksChangeByThemselves(world.plan())),
       processes_(world.processes()),
       disks_(world.processes()),
-      links_(size_t{world.processes()} * servers_) {}
+      links_(size_t{world.processes()} * servers_) {
+  const v1::Plan& plan = world.plan();
+  for (uint32_t number = 1; number <= plan.clients(); ++number) {
+    client_round_trips_.push_back(std::min(MakeClientConfig(plan, number).stall, TimingOf(plan).lease / 4));
+  }
+}
 
 void Health::State::Set(Time now, bool healthy, Duration delay) {
   if (!healthy) {
@@ -30,13 +48,27 @@ void Health::Update(bool faults_changed) {
     processes_[id].Set(world_.now(), Runs(id), 0);
     disks_[id].Set(world_.now(), !world_.IsReplica(id) || HasSoundDisk(id), world_.DiskDelayOf(id));
   }
-  // A process that restarts forgets the addresses that it has reached.
-  const auto misresolves = [](const v1::Fault& fault) { return fault.kind() == v1::Fault::RESOLVER; };
-  if (faults_changed || std::ranges::any_of(world_.plan().fault(), misresolves)) UpdateLinks();
+  if (faults_changed || links_change_by_themselves_) UpdateLinks();
 }
 
 Time Health::Since(ProcessId process, ProcessId server) const {
   return std::max({Since(process), processes_[server].since, links_[size_t{process} * servers_ + server].since});
+}
+
+std::string Health::DescribeFarRegions() const {
+  const RegionMap& regions = world_.links().regions();
+  for (ProcessId a = 0; a < world_.processes(); ++a) {
+    for (ProcessId b = 0; b < servers_; ++b) {
+      const Duration round_trip = world_.links().LongestRoundTrip(a, b);
+      if (regions.Delay(a, b) == 0 || round_trip <= RoundTripAllowed(a)) continue;
+      const char* const remedy = world_.IsReplica(a) ? "knobs.election_min" : "knobs.lease and knobs.keepalive_margin";
+      return absl::StrCat("a round trip from ", world_.NameOf(a), " in \"", std::string(regions.NameOf(a)), "\" to ",
+                          world_.NameOf(b), " in \"", std::string(regions.NameOf(b)), "\" takes up to ", TimeText(round_trip),
+                          ", but progress is promised only up to ", TimeText(std::max<Duration>(0, RoundTripAllowed(a))),
+                          "; shorten that link, or raise ", remedy);
+    }
+  }
+  return "";
 }
 
 bool Health::Runs(ProcessId process) const {
@@ -48,8 +80,13 @@ bool Health::Runs(ProcessId process) const {
 
 bool Health::HasSoundDisk(ProcessId process) const {
   if (world_.HasLostDisk(process) || world_.IsDiskFailing(process)) return false;
+  return 2 * world_.links().network().delay_max_ns() <= RoundTripAllowed(process);
+}
+
+Duration Health::RoundTripAllowed(ProcessId process) const {
+  if (!world_.IsReplica(process)) return client_round_trips_[process - world_.replicas()];
   const Duration sync = world_.disk_times().write_max_ns() + world_.disk_times().sync_max_ns() + world_.DiskDelayOf(process);
-  return sync + 2 * world_.links().network().delay_max_ns() <= election_ * 3 / 4;
+  return election_ * 3 / 4 - sync;
 }
 
 void Health::UpdateLinks() {
@@ -58,11 +95,13 @@ void Health::UpdateLinks() {
   const v1::Network& network = links.network();
   const bool reliable = network.loss_ppm() + network.late_ppm() + network.break_ppm() <= kUnreliablePpmMax;
   for (ProcessId a = 0; a < world_.processes(); ++a) {
+    const Duration allowed = RoundTripAllowed(a);
     for (ProcessId b = 0; b < servers_; ++b) {
       const bool open = !links.StopsAny(a, b) && !links.StopsAny(b, a) && !links.IsMistaken(a, b) && !links.IsMistaken(b, a);
-      const Duration slowness = std::max(links.SlownessOf(a, b), links.SlownessOf(b, a));
+      const Duration round_trip = links.LongestRoundTrip(a, b);
       const bool found = world_.CanFind(a, b) && (!world_.IsReplica(a) || world_.CanFind(b, a));
-      links_[size_t{a} * servers_ + b].Set(world_.now(), reliable && open && found && slowness <= election_ / 20, 2 * slowness);
+      const Duration slowness = std::max(links.SlownessOf(a, b), links.SlownessOf(b, a));
+      links_[size_t{a} * servers_ + b].Set(world_.now(), reliable && open && found && round_trip <= allowed, 2 * slowness);
     }
   }
 }

@@ -2,13 +2,18 @@
 //
 // With E the minimum election timeout, the limits are:
 //   process  it runs, is not paused, and its clock goes and is trusted
-//   replica  also: it has recovered, its disk is intact and writable, and one sync and one round trip take at most 3/4 E
-//   link     it is open in both directions and slowed by at most E/20, and at most 5 % of all messages are lost or late
+//   replica  also: it has recovered, its disk is intact and writable, and a sync and the network's round trip take at most 3/4 E
+//   link     it is open in both directions, and at most 5 % of all messages are lost or late. A replica's sync and its round trip
+//            take at most 3/4 E. A client's round trip takes at most a quarter of its lease, and no longer than the client waits
+//            for a silent server.
+//
+// The round trip of a link is its whole delay: that of the network, of the link between its regions, and of SLOW_LINK.
 #ifndef BRAMAH_SIM_RUN_LIVENESS_HEALTH_H_
 #define BRAMAH_SIM_RUN_LIVENESS_HEALTH_H_
 
 #include <algorithm>
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "core/base/time.h"
@@ -28,6 +33,8 @@ class Health {
   // Of both processes and their link, whatever the state of the server's disk.
   // REQUIRES: `server` is a replica or runs a proxy.
   Time Since(ProcessId process, ProcessId server) const;
+  // Returns a clause that names two regions whose link is beyond the limits, and the remedy. It is empty if no link is.
+  std::string DescribeFarRegions() const;
 
  private:
   struct State {
@@ -40,11 +47,15 @@ class Health {
 
   bool Runs(ProcessId process) const;
   bool HasSoundDisk(ProcessId process) const;
+  // Returns the longest round trip of a healthy link of the process, at the present speed of its disk.
+  Duration RoundTripAllowed(ProcessId process) const;
   void UpdateLinks();
 
   const World& world_;
   Duration election_;
   uint32_t servers_;
+  bool links_change_by_themselves_;           // Links can become healthy or not while no fault begins or ends.
+  std::vector<Duration> client_round_trips_;  // The longest that is healthy, for each client.
   std::vector<State> processes_;
   std::vector<State> disks_;
   std::vector<State> links_;  // by process, then server

@@ -236,6 +236,56 @@ TEST_F(LivenessTest, ReplicasBeyondTheLimitsAreNoMajority) {
   EXPECT_EQ(WatchUntil(30 * kSecond), "");
 }
 
+// A sync takes up to 1.05 ms and the network's round trip up to 2 ms. Of 3/4 E, that leaves 109.45 ms.
+TEST_F(LivenessTest, ALinkIsHealthyWhileASyncAndItsWholeRoundTripFit) {
+  Run(kSecond, Everything, R"(
+    fault { kind: SLOW_LINK from: "r1" to: "r2" amount: 109000000 }
+    fault { kind: SLOW_LINK from: "r1" to: "r3" amount: 55000000 both_ways: true }
+    fault { kind: SLOW_LINK from: "r2" to: "r3" amount: 30000000 both_ways: true }
+    fault { kind: SLOW_DISK process: "r3" amount: 50000000 })");
+  health_->Update(/*faults_changed=*/true);
+  EXPECT_NE(health_->Since(0, 1), kNever);
+  EXPECT_EQ(health_->Since(0, 2), kNever);
+  EXPECT_NE(health_->Since(1, 2), kNever);
+  EXPECT_NE(health_->Since(2), kNever);
+  EXPECT_EQ(health_->Since(2, 1), kNever);
+}
+
+// The client waits 320 ms for a silent server.
+TEST_F(LivenessTest, ADistantClientHasToBeAnswered) {
+  Run(0, NoRequests, R"(fault { kind: SLOW_LINK from: "c1" to: "r*" amount: 150000000 both_ways: true })");
+  EXPECT_NE(WatchUntil(30 * kSecond).find("is not answered"), std::string::npos);
+}
+
+TEST_F(LivenessTest, AClientBeyondItsLimitMayWait) {
+  Run(0, NoRequests, R"(fault { kind: SLOW_LINK from: "c1" to: "r*" amount: 160000000 both_ways: true })");
+  EXPECT_EQ(WatchUntil(30 * kSecond), "");
+}
+
+TEST_F(LivenessTest, ARoundAllowsForTheDelaysAndCostsThatAreNeverLifted) {
+  Run(0, Everything);
+  const Duration plain = EntriesTime(*world_, 1);
+  plan_.mutable_network()->add_link()->set_delay_ns(70 * kMillisecond);
+  EXPECT_EQ(EntriesTime(*world_, 1), plain + 140 * kMillisecond);
+  plan_.mutable_cpu()->set_step_ns(kMillisecond);
+  EXPECT_EQ(EntriesTime(*world_, 1), plain + 146 * kMillisecond);
+}
+
+TEST(BytesTimeTest, AllowsForEachLimitOfSpeed) {
+  const std::pair<const char*, int64_t> rows[] = {
+      {"", 0},
+      {"network { bytes_per_second: 100000 }", 5},
+      {"network { interface_bytes_per_second: 100000 }", 13},
+      {"cpu { byte_ns: 10000 }", 13},
+      {"disk { bytes_per_second: 100000 } knobs { segment_bytes: 50000 }", 11},
+  };
+  for (const auto& [limit, seconds] : rows) {
+    const std::string write =
+        R"(version: 1 replicas: 5 clients: 1 operation { kind: SET client: "c1" path: "/f" bytes: 100000 })";
+    EXPECT_EQ(BytesTime(ParsePlan(write + limit).value()), seconds * kSecond) << limit;
+  }
+}
+
 TEST_F(LivenessTest, AClientThatReachesTheMasterHasToBeAnswered) {
   Run(0, NoRequests, R"(fault { kind: CUT from: "r1" to: "r*" })");
   const std::string overdue = WatchUntil(30 * kSecond);

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/cell/cell.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/regions.h"
 #include "sim/run/nodes.h"
 
 namespace bramah::sim {
@@ -97,7 +98,9 @@ std::optional<Obstacle> Maintenance::Happened(Time at, absl::Span<const CoreEven
     if (event.kind != CoreEvent::kBecameLeader) continue;
     const Time transferred_at = std::exchange(transferred_at_, kNever);
     if (transferred_at == kNever) return Obstacle{kMaintenance, "the master has changed without a transfer"};
-    if (event.term == transferred_in_.Next() && at - transferred_at < ElectionMinOf(plan_)) continue;
+    // The invitation, the request for a vote and the vote may each cross regions.
+    const Duration allowed = ElectionMinOf(plan_) + 3 * LongestLinkDelay(plan_);
+    if (event.term == transferred_in_.Next() && at - transferred_at < allowed) continue;
     return Obstacle{kMaintenance, absl::StrCat("a transfer took ", (at - transferred_at) / kMillisecond, " ms and ",
                                                event.term - transferred_in_, " terms, no faster than an election")};
   }

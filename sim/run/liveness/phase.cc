@@ -140,8 +140,13 @@ void LivenessPhase::Look() {
   calls_.Look(index, operator_.opening_wait(), operator_.zookeeper_opening_wait());
 }
 
+std::string LivenessPhase::WithFarRegions(const std::string& what) const {
+  const std::string far = health_.DescribeFarRegions();
+  return far.empty() ? what : absl::StrCat(what, " (", far, ")");
+}
+
 void LivenessPhase::ReportIf(const std::optional<Obstacle>& obstacle) {
-  if (obstacle.has_value()) reporter_->Report(obstacle->checker, world_.now(), absl::StrCat("in a calm: ", obstacle->what));
+  if (obstacle.has_value()) reporter_->Report(obstacle->checker, world_.now(), "in a calm: " + WithFarRegions(obstacle->what));
 }
 
 bool LivenessPhase::Check() {
@@ -206,9 +211,10 @@ bool LivenessPhase::Settle(const std::function<std::optional<Obstacle>()>& more)
     if (begins) left->second = DeadlineOf(obstacle->awaited, world_) + ordering_;
     left->second -= kLook;
     if (left->second >= 0) continue;
-    reporter_->Report(obstacle->checker, look,
-                      absl::StrCat("the deadline for ", NameOf(obstacle->awaited), " has passed ",
-                                   (look - plan_.duration_ns()) / kMillisecond, " ms after the last fault: ", obstacle->what));
+    reporter_->Report(
+        obstacle->checker, look,
+        absl::StrCat("the deadline for ", NameOf(obstacle->awaited), " has passed ", (look - plan_.duration_ns()) / kMillisecond,
+                     " ms after the last fault: ", WithFarRegions(obstacle->what)));
     return !reporter_->failed();  // one that is ignored leaves the history to be judged
   }
 }
@@ -267,8 +273,9 @@ bool LivenessPhase::Carry(const v1::Command& order, ProcessId client) {
     const bool gave_up_early = ordered_ == v1::TIMED_OUT && order.change().has_joins() && slow_log && attempt == 0;
     if (ordered_ != v1::SESSION_EXPIRED && ordered_ != v1::NO_SESSION && !gave_up_early) break;
   }
-  reporter_->Report(kMaintenance, world_.now(),
-                   absl::StrCat(ShortText(order), " fails with ", v1::Code_Name(ordered_.value_or(v1::TIMED_OUT))));
+  reporter_->Report(
+      kMaintenance, world_.now(),
+      WithFarRegions(absl::StrCat(ShortText(order), " fails with ", v1::Code_Name(ordered_.value_or(v1::TIMED_OUT)))));
   return false;
 }
 
