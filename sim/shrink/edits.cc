@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "google/protobuf/descriptor.h"
 #include "google/protobuf/message.h"
+#include "sim/plan/regions.h"
 
 namespace bramah::sim {
 namespace {
@@ -30,7 +31,8 @@ constexpr std::string_view kFieldsThatStay[] = {
     "Disk.sync_min_ns",     "Disk.sync_max_ns",     "Fault.kind",        "Fault.for_ns",
     "Fault.process",        "Fault.from",           "Fault.to",          "Fault.input",
     "Operation.kind",       "Operation.client",     "Operation.path",    "Fault.at_ns",
-    "Operation.at_ns",      "Program.kind",         "Program.client",
+    "Operation.at_ns",      "Program.kind",         "Program.client",    "Region.name",
+    "Region.process",
 };
 
 template <class T>
@@ -209,6 +211,15 @@ void AddOperationEdits(int i, std::vector<Edit>* edits) {
   }
 }
 
+// The edit finds the link by its regions, because earlier edits may have removed others.
+Edit LinkRemoval(const v1::Link& link) {
+  return [link](v1::Plan& plan) {
+    const auto is_it = [&link](const v1::Link& each) { return each.from() == link.from() && each.to() == link.to(); };
+    auto& links = *plan.mutable_network()->mutable_link();
+    links.erase(std::remove_if(links.begin(), links.end(), is_it), links.end());
+  };
+}
+
 }  // namespace
 
 std::vector<const pb::FieldDescriptor*> ListsOfPlan() {
@@ -223,6 +234,7 @@ std::vector<const pb::FieldDescriptor*> ListsOfPlan() {
 v1::Plan KeepItems(const v1::Plan& plan, const pb::FieldDescriptor& list, const std::vector<int>& kept) {
   v1::Plan out = plan;
   KeepInList(out, list, kept);
+  FitRegions(out);
   return out;
 }
 
@@ -237,6 +249,7 @@ v1::Plan KeepReplicas(const v1::Plan& plan, const std::vector<uint32_t>& kept) {
     if (RenumberReplicas(renaming, *out.mutable_operation(i))) operations.push_back(i);
   }
   Keep(out.mutable_operation(), operations);
+  FitRegions(out);
   return out;
 }
 
@@ -248,6 +261,7 @@ v1::Plan KeepClients(const v1::Plan& plan, const std::vector<uint32_t>& kept) {
   // Without any operator, everyone would be one.
   out.set_operators(std::max(std::min(plan.operators(), 1U), renaming.KeptOfFirst(plan.operators())));
   if (const uint32_t superuser = plan.knobs().zk_superuser()) out.mutable_knobs()->set_zk_superuser(renaming.NumberOf(superuser));
+  FitRegions(out);
   return out;
 }
 
@@ -311,6 +325,7 @@ std::vector<Edit> SettingEdits(const v1::Plan& plan, bool knobs) {
   std::vector<Edit> edits;
   AddClearingEdits(
       settings, [](v1::Plan& p) -> pb::Message& { return p; }, &edits);
+  for (const v1::Link& link : plan.network().link()) edits.push_back(LinkRemoval(link));
   return edits;
 }
 

@@ -14,7 +14,7 @@ namespace bramah::sim {
 
 // The lists of a plan: its faults, operations, clocks, programs and so on.
 std::vector<const google::protobuf::FieldDescriptor*> ListsOfPlan();
-// `plan` with only those items of one list whose position is in `kept` (rising).
+// `plan` with only those items of one list whose position is in `kept` (rising). A region takes its links with it.
 v1::Plan KeepItems(const v1::Plan& plan, const google::protobuf::FieldDescriptor& list, const std::vector<int>& kept);
 
 // Only these replicas or clients (rising numbers, from 1), renumbered from 1, with what belongs to them. Items lose the names
@@ -35,7 +35,7 @@ std::vector<Time> PlannedTimes(const v1::Plan& plan);
 using Edit = std::function<void(v1::Plan&)>;
 // These make network and disks steady.
 std::vector<Edit> WeatherEdits();
-// These clear the settings that `plan` has, such as its proxies and the rates of its network, and also its `knobs` if asked.
+// These clear the settings that `plan` has, such as its proxies and the rates and links of its network, and its `knobs` if asked.
 std::vector<Edit> SettingEdits(const v1::Plan& plan, bool knobs);
 // These clear or round the fields of single items.
 std::vector<Edit> DetailEdits(const v1::Plan& plan);

@@ -286,6 +286,28 @@ TEST(EditsTest, ExpectationsFollowTheirProcesses) {
   EXPECT_EQ(FormatPlan(KeepReplicas(plan, {1, 3, 5})), FormatPlan(expected));
 }
 
+TEST(EditsTest, RegionsFollowTheirProcessesAndLinksTheirRegions) {
+  const v1::Plan plan = ParsePlan(R"(version: 1 replicas: 3 clients: 4 sessions_per_process: 2
+      region { name: "a" process: ["r1", "c2"] } region { name: "b" process: "r2" } region { name: "c" process: ["r3", "c3"] }
+      network { link { from: "a" to: "b" delay_ns: 1 } link { from: "a" to: "c" delay_ns: 2 } })")
+                            .value();
+  const v1::Plan expected = ParsePlan(R"(version: 1 replicas: 2 clients: 2 sessions_per_process: 2
+      region { name: "a" process: ["r1", "c1"] } region { name: "c" process: "r2" }
+      network { link { from: "a" to: "c" delay_ns: 2 } })")
+                                .value();
+  EXPECT_EQ(FormatPlan(KeepClients(KeepReplicas(plan, {1, 3}), {2, 3})), FormatPlan(expected));
+  const v1::Plan without_c = KeepItems(plan, *v1::Plan::descriptor()->FindFieldByName("region"), {0, 1});
+  ASSERT_EQ(without_c.network().link_size(), 1);
+  EXPECT_EQ(without_c.network().link(0).to(), "b");
+  std::set<Duration> left_alone;
+  for (const Edit& edit : SettingEdits(plan, /*knobs=*/false)) {
+    v1::Plan edited = plan;
+    edit(edited);
+    if (edited.network().link_size() == 1) left_alone.insert(edited.network().link(0).delay_ns());
+  }
+  EXPECT_EQ(left_alone, (std::set<Duration>{1, 2}));
+}
+
 // Gives each field of `message` a value, and each list one item.
 void SetEveryField(google::protobuf::Message& message) {
   using Field = google::protobuf::FieldDescriptor;
