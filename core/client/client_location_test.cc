@@ -64,6 +64,35 @@ TEST(ClientLocation, ADialThatHangsIsGivenUpAndTheNextMayTakeTwiceAsLong) {
   }
 }
 
+TEST(ClientLocation, ALongSearchWaitsForAFarMasterThoughANearReplicaAnswersAtOnce) {
+  Harness h;
+  h.Call(v1::OPEN_SESSION);
+  const Time began = h.now;
+  for (bool is_long = false; !is_long;) {
+    h.Accept();
+    v1::CreateSessionReply refusal;
+    refusal.set_code(v1::NOT_MASTER);
+    h.Deliver(refusal);
+    h.AwaitDial();
+    is_long = h.now - began > 5 * h.config.stall;
+    EXPECT_NEAR(h.timers.at(TimerId::kConnect) - h.now, is_long ? h.config.stall : h.config.stall / 8, kMillisecond);
+  }
+}
+
+TEST(ClientLocation, AFarMasterThatANearReplicaNamesHasTwoRoundTripsToAccept) {
+  Harness h;
+  h.Call(v1::OPEN_SESSION);
+  h.AwaitDial();
+  const std::string master = h.dials.back().endpoint;
+  h.Run(400 * kMillisecond);
+  h.Accept();
+  h.Deliver(h.Created());
+  h.Reconnect(2);
+  h.ReplyNotMaster(master);
+  ASSERT_EQ(h.dials.back().endpoint, master);
+  EXPECT_NEAR(h.timers.at(TimerId::kConnect) - h.now, 800 * kMillisecond, 4 * kMillisecond);
+}
+
 class SilentStream : public testing::Test {
  protected:
   SilentStream() {

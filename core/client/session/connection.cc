@@ -39,6 +39,7 @@ void Connection::Run(Time now, const Session& session, Need need, Effects& out) 
   }
   if (phase_ != Phase::kIdle || now < DialAt()) return;
   phase_ = Phase::kDialling;
+  if (search_began_ == kNever || now - dialled_at_ > locator_.search_time()) search_began_ = now;
   dialled_at_ = now;
   conn_ = ConnId(2 * dials_ + 1);
   ++dials_;
@@ -192,6 +193,9 @@ void Connection::Succeed(Epoch epoch, Time lease_end) {
   if (epoch != epoch_) haste_ = kHaste;
   epoch_ = epoch;
   locator_.Succeed();
+  search_began_ = kNever;
+  master_endpoint_ = locator_.endpoint();
+  master_round_trip_ = round_trip_;
   refusal_.reset();
 }
 

@@ -118,10 +118,13 @@ class Connection {
 
   bool IsForeign(const CellIdentity& peer) const;
   // A dial may take 250 ms, 500 ms, 1 s, 2 s: a machine that is off says nothing, and there are others; but to who is far away all
-  // are slow.
+  // are slow. Near replicas keep that time short, so a search that has lasted long allows all of it: only the master may be far.
+  // A master that is known to be far has two of its round trips at once.
   Duration DialMax() const {
+    if (!hurries_ && dialled_at_ - search_began_ > locator_.search_time()) return config_->stall;
     const int doublings = std::clamp(locator_.timeouts(), hurries_ ? std::min(slow_dials_, 1) : slow_dials_, kSlowDials);
-    return std::max<Duration>(config_->stall >> (kSlowDials - doublings), 1);
+    const Duration known = locator_.endpoint() == master_endpoint_ ? std::min(2 * master_round_trip_, config_->stall) : 0;
+    return std::max<Duration>({config_->stall >> (kSlowDials - doublings), known, 1});
   }
   // After so much silence a stream is abandoned. The answer to a Ping has half of it, which must exceed a round trip.
   Duration SilenceMax() const {
@@ -132,12 +135,15 @@ class Connection {
   const ClientConfig* config_;
   Locator locator_;
   Phase phase_ = Phase::kIdle;
-  ConnId conn_;                 // of the latest dial
-  uint64_t dials_ = 0;          // also the connection number
+  ConnId conn_;         // of the latest dial
+  uint64_t dials_ = 0;  // also the connection number
   Time dialled_at_ = 0;
+  Time search_began_ = kNever;  // the first dial since a master has answered, or since a long pause in dialling
   int slow_dials_ = 0;          // that took too long, since one was quick
   bool hurries_ = false;        // a holder near its cell dials in quick succession while much of its lease is left [D-120]
   Duration round_trip_ = 0;     // the shortest on the stream, of its handshake or a Ping
+  std::string master_endpoint_;  // where a master has answered last
+  Duration master_round_trip_ = 0;  // of that stream
   Time heard_at_ = 0;           // last arrival on the stream
   Time asked_at_ = kNever;      // first Ping since then
   Time pinged_at_ = 0;          // latest Ping
