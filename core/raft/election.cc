@@ -123,7 +123,9 @@ bool Raft::CallRoll(Context& ctx) {
     if (id == options_.self) return participation_ == Participation::kFull;
     return id != leader_ && answered_at_.contains(id) && ctx.now - answered_at_[id] <= ElectionMin();
   };
-  return ReachedByQuorum<int>(configuration(), would_vote) == 1;
+  // A successor helps only if it can also commit without the stalled leader.
+  return ReachedByQuorum<int>(configuration(), refinements().election_quorum, would_vote) == 1 &&
+         ReachedByQuorum<int>(configuration(), refinements().commit_quorum, would_vote) == 1;
 }
 
 bool Raft::IsUpToDate(const v1::VoteRequest& request) const {
@@ -198,7 +200,7 @@ void Raft::CountVotes(Context& ctx) {
   // Our own vote counts when it is durable.
   const After need = ctx.storage.Need(term_, LogIndex());
   const bool own = pre_voting_ || ctx.done.log >= need.log;
-  const bool elected = ReachedByQuorum<int>(configuration(), [&](ReplicaId id) {
+  const bool elected = ReachedByQuorum<int>(configuration(), refinements().election_quorum, [&](ReplicaId id) {
     return id == options_.self ? own : std::find(votes_.begin(), votes_.end(), id) != votes_.end();
   });
   if (!elected || (!ctx.may_found && !log_.last())) return;

@@ -62,7 +62,8 @@ TEST(Members, AMajorityOfTheFormerAndOneOfTheComingVotersDecide) {
   configuration = WithLearner(configuration, Named(4), ReplicaId(1));
   EXPECT_EQ(Seats(configuration), "1 2 3 4?");
   const auto decide = [&](std::vector<uint32_t> ids) {
-    return ReachedByQuorum<int>(configuration, [&](ReplicaId id) { return std::count(ids.begin(), ids.end(), id.value()) != 0; }) == 1;
+    const auto agrees = [&](ReplicaId id) { return std::count(ids.begin(), ids.end(), id.value()) != 0; };
+    return ReachedByQuorum<int>(configuration, kMajority, agrees) == 1;
   };
   EXPECT_FALSE(decide({1, 4})) << "a learner counts for nothing";
   configuration = WithJoining(configuration, ReplicaId(4));

@@ -1,9 +1,10 @@
-// Majorities, as pure functions of values [Raft §5.3].
+// Quorums, as pure functions of values [Raft §5.3]. A real replica has only majorities; see Refinements for other sizes.
 #ifndef BRAMAH_CORE_RAFT_QUORUM_H_
 #define BRAMAH_CORE_RAFT_QUORUM_H_
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <utility>
 
 #include "absl/container/inlined_vector.h"
@@ -16,21 +17,25 @@ namespace bramah::raft {
 template <class T>
 using PerVoter = absl::InlinedVector<T, 7>;
 
+// As the size of a quorum: more than half of the voters, however many they are.
+inline constexpr uint32_t kMajority = 0;
+
 constexpr size_t MajorityOf(size_t voters) { return voters / 2 + 1; }
 
-// The largest value that a majority of the voters has reached; T() if there are no voters. Works for counts of any parity: with
-// four voters three must have reached it. Sorts the values.
+// The largest value that `quorum` of the voters have reached, or all of them if they are fewer; T() if there are no voters. A
+// majority of four voters is three. Sorts the values.
 template <class T>
-T ReachedByMajority(PerVoter<T>&& values) {
+T ReachedByVoters(PerVoter<T>&& values, uint32_t quorum) {
   if (values.empty()) return T();
   std::sort(values.begin(), values.end());
-  return values[values.size() - MajorityOf(values.size())];
+  const size_t needed = quorum == kMajority ? MajorityOf(values.size()) : std::min<size_t>(quorum, values.size());
+  return values[values.size() - needed];
 }
 
-// The same for a cell, where `reached_by(id)` tells of each voter. While members join and leave, a majority of the former voters
+// The same for a cell, where `reached_by(id)` tells of each voter. While members join and leave, a quorum of the former voters
 // and one of the coming ones have reached it [Diss §4.3].
 template <class T, class ReachedBy>
-T ReachedByQuorum(const v1::Configuration& configuration, const ReachedBy& reached_by) {
+T ReachedByQuorum(const v1::Configuration& configuration, uint32_t quorum, const ReachedBy& reached_by) {
   PerVoter<T> former;
   PerVoter<T> coming;
   bool joint = false;
@@ -41,8 +46,8 @@ T ReachedByQuorum(const v1::Configuration& configuration, const ReachedBy& reach
     if (member.seat() != v1::SEAT_LEAVING) coming.push_back(reached);
     joint = joint || member.seat() != v1::SEAT_VOTER;
   }
-  const T by_former = ReachedByMajority(std::move(former));
-  return joint ? std::min(by_former, ReachedByMajority(std::move(coming))) : by_former;
+  const T by_former = ReachedByVoters(std::move(former), quorum);
+  return joint ? std::min(by_former, ReachedByVoters(std::move(coming), quorum)) : by_former;
 }
 
 }  // namespace bramah::raft

@@ -21,7 +21,12 @@ bool IsCatchingUpMajority(const Raft& leader) {
   constexpr uint64_t kFruitlessTerms = 4;
   const auto follows = [&leader](ReplicaId id) { return id == leader.self() || leader.MatchOf(id) > LogIndex(); };
   return leader.term() - leader.log().TermAt(std::max(leader.commit(), leader.log().base())) > kFruitlessTerms &&
-         ReachedByQuorum<int>(leader.configuration(), follows) == 1;
+         ReachedByQuorum<int>(leader.configuration(), leader.refinements().commit_quorum, follows) == 1;
+}
+
+// Whether the leader's own answer confirms a round.
+bool ConfirmsAlone(const Raft& leader) {
+  return leader.refinements().commit_quorum == 1 || DecidesAlone(leader.configuration(), leader.self());
 }
 
 // Check quorum: a leader that no majority answers lets others try, even if they still hear it.
@@ -29,7 +34,7 @@ bool HasLostQuorum(const Raft& leader, Duration unanswered_for) {
   const Duration timeout = leader.configuration().election_min_ns();
   if (unanswered_for <= timeout + timeout / 2) return false;
   if (unanswered_for <= 4 * timeout && IsCatchingUpMajority(leader)) return false;
-  return !DecidesAlone(leader.configuration(), leader.self());
+  return !ConfirmsAlone(leader);
 }
 
 }  // namespace
@@ -154,7 +159,7 @@ void Raft::BeginRound(Context& ctx) {
   // Our own answer to the round is the same promise that every voter makes.
   no_vote_before_ = std::max(no_vote_before_, ctx.now + ElectionMin() + 1);
   promised_in_ = term_;
-  if (DecidesAlone(configuration(), options_.self)) CountRound(progress_[options_.self], round_);
+  if (ConfirmsAlone(*this)) CountRound(progress_[options_.self], round_);
   // Reads and writes begin rounds too. They put off the next heartbeat, but not the timer at which this leader steps down.
   if (HasLostQuorum(*this, ctx.now - confirmed_at_)) return;
   ctx.out.Arm(TimerId::kHeartbeat, ctx.now + HeartbeatInterval());
@@ -164,7 +169,8 @@ void Raft::CountRound(Progress& progress, uint64_t round) {
   if (round > round_ || round <= progress.acked_round) return;
   progress.acked_round = round;
   if (round <= confirmed_round_) return;
-  const uint64_t confirmed = ReachedByQuorum<uint64_t>(configuration(), [this](ReplicaId id) {
+  // Every election quorum meets a commit quorum, so the promises of that many voters keep a successor out.
+  const uint64_t confirmed = ReachedByQuorum<uint64_t>(configuration(), refinements().commit_quorum, [this](ReplicaId id) {
     const Progress* const other = progress_.Find(id);
     return id == options_.self ? round_ : other == nullptr ? 0 : other->acked_round;
   });

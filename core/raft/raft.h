@@ -152,6 +152,7 @@ class Raft {
 
   // ---- state
   ReplicaId self() const { return options_.self; }
+  const Refinements& refinements() const { return options_.refinements; }
   Role role() const { return role_; }
   Term term() const { return term_; }
   ReplicaId vote() const { return vote_; }

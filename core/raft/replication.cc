@@ -258,7 +258,7 @@ void Raft::OnAppendReply(Context& ctx, ReplicaId from, const v1::AppendReply& re
 void Raft::MaybeCommit(Context& ctx) {
   if (role_ != Role::kLeader || commit_ == log_.last()) return;
   const LogIndex own = std::min(ctx.storage.durable_index(), log_.last());
-  const LogIndex reached = ReachedByQuorum<LogIndex>(configuration(), [&](ReplicaId id) {
+  const LogIndex reached = ReachedByQuorum<LogIndex>(configuration(), refinements().commit_quorum, [&](ReplicaId id) {
     const Progress* const progress = progress_.Find(id);
     return id == options_.self ? own : progress == nullptr ? LogIndex() : progress->match;
   });

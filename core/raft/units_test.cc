@@ -37,12 +37,19 @@ TEST(Log, KeepsTheSuffixBehindItsBase) {
 }
 
 TEST(Quorum, TakesWhatAMajorityHasReached) {
-  EXPECT_EQ(ReachedByMajority<int>({}), 0);
-  EXPECT_EQ(ReachedByMajority<int>({5}), 5);
-  EXPECT_EQ(ReachedByMajority<int>({5, 3}), 3);
-  EXPECT_EQ(ReachedByMajority<int>({1, 9, 4}), 4);
-  EXPECT_EQ(ReachedByMajority<int>({7, 7, 1, 2}), 2);  // four voters need three
-  EXPECT_EQ(ReachedByMajority<int>({5, 4, 3, 2, 1}), 3);
+  EXPECT_EQ(ReachedByVoters<int>({}, kMajority), 0);
+  EXPECT_EQ(ReachedByVoters<int>({5}, kMajority), 5);
+  EXPECT_EQ(ReachedByVoters<int>({5, 3}, kMajority), 3);
+  EXPECT_EQ(ReachedByVoters<int>({1, 9, 4}, kMajority), 4);
+  EXPECT_EQ(ReachedByVoters<int>({7, 7, 1, 2}, kMajority), 2);  // four voters need three
+  EXPECT_EQ(ReachedByVoters<int>({5, 4, 3, 2, 1}, kMajority), 3);
+}
+
+TEST(Quorum, OfAGivenSizeNeedsSoManyVotersOrAll) {
+  EXPECT_EQ(ReachedByVoters<int>({10, 50, 30, 20, 40}, 1), 50);
+  EXPECT_EQ(ReachedByVoters<int>({10, 50, 30, 20, 40}, 2), 40);
+  EXPECT_EQ(ReachedByVoters<int>({10, 50, 30, 20, 40}, 5), 10);
+  EXPECT_EQ(ReachedByVoters<int>({10, 50}, 4), 10);
 }
 
 TEST(Progress, ASuccessTurnsAProbeIntoReplication) {

@@ -19,7 +19,8 @@ bool MaySucceed(const Peers& peers, const v1::Member& member) {
 // Whether those who know how are enough to elect one of them, with this replica's own vote.
 bool IsPossible(const MasterContext& m, const Peers& peers) {
   const v1::Configuration& configuration = m.raft.configuration();
-  const bool enough = raft::ReachedByQuorum<int>(configuration, [&](ReplicaId id) { return id == m.raft.self() || Knows(peers, id); });
+  const auto would_vote = [&](ReplicaId id) { return id == m.raft.self() || Knows(peers, id); };
+  const bool enough = raft::ReachedByQuorum<int>(configuration, m.raft.refinements().election_quorum, would_vote);
   return enough && std::any_of(configuration.members().begin(), configuration.members().end(),
                                [&](const v1::Member& member) { return MaySucceed(peers, member); });
 }

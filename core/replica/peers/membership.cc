@@ -65,7 +65,7 @@ bool CanDecide(const raft::Raft& raft, Time now, const v1::Configuration& config
     const std::optional<Time> heard = raft.HeardFrom(id);
     return raft.Reaches(id) && heard.has_value() && now - *heard <= configuration.election_min_ns();
   };
-  return raft::ReachedByQuorum<int>(configuration, answers) == 1;
+  return raft::ReachedByQuorum<int>(configuration, raft::kMajority, answers) == 1;
 }
 
 // Nobody's vote changes with that, but its entry must not come between the steps of another change.
