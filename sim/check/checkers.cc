@@ -44,7 +44,7 @@ constexpr uint64_t kRecheckEvery = 64;  // steps, in paranoid mode
 // The checkers that start anew with each incarnation of the cell.
 struct IncarnationCheckers : ReplicaCheckers {
   IncarnationCheckers(const CheckContext& c, Reporter* reporter)
-      : ReplicaCheckers(c.replica_clocks, c.synced_late, reporter),
+      : ReplicaCheckers(c.replica_clocks, c.synced_late, c.quorums, reporter),
         epochs(c.replicas, reporter),
         locks(reporter),
         ephemerals(reporter),

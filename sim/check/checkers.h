@@ -20,6 +20,7 @@
 #include "core/replica/view.h"
 #include "sim/app/resource.h"
 #include "sim/base/claim.h"
+#include "sim/base/decision.h"
 #include "sim/base/local_clock.h"
 #include "sim/check/applied_entry.h"
 #include "sim/check/reporter.h"
@@ -40,6 +41,7 @@ struct CheckContext {
   bool paranoid = false;                   // full re-checks at role changes, crashes and every 64th event
   std::vector<std::string> ignored;        // checkers whose reports do not count
   std::vector<std::string> refused_excuses;
+  Quorums quorums = {};
 };
 
 class Checkers {

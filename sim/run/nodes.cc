@@ -82,6 +82,8 @@ raft::Refinements RefinementsOf(const v1::Knobs& knobs) {
   refinements.turns = !knobs.no_turns();
   if (knobs.election_range_ns() != 0) refinements.timeout_range = knobs.election_range_ns();
   refinements.backoff = !knobs.no_backoff();
+  refinements.election_quorum = knobs.election_quorum();
+  refinements.commit_quorum = knobs.commit_quorum();
   return refinements;
 }
 

@@ -7,10 +7,10 @@
 
 #include "core/base/check.h"
 #include "core/storage/inspection.h"
-#include "sim/base/decision.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
 #include "sim/run/checks/operator_checkers.h"
+#include "sim/run/quorums.h"
 
 namespace bramah::sim {
 namespace {
@@ -196,7 +196,8 @@ bool Operator::forked() const { return checkers_.forked(); }
 bool Operator::HasQuorumBesides(const std::set<ProcessId>& stopped) const {
   const v1::Configuration& members = checkers_.members();
   const auto runs = [&stopped](ReplicaId id) { return !stopped.contains(id.value() - 1); };
-  return members.members().empty() ? MayDecide(nullptr, FoundersOf(plan_), runs) : MayDecide(&members, world_.replicas(), runs);
+  if (members.members().empty()) return QuorumsOf(plan_).AreBothMet(nullptr, FoundersOf(plan_), runs);
+  return QuorumsOf(plan_).AreBothMet(&members, world_.replicas(), runs);
 }
 
 bool Operator::NeedsRestore() const {
@@ -208,11 +209,11 @@ bool Operator::NeedsRestore() const {
     const auto is_stuck = [&](const v1::Member& member) {
       return member.seat() != v1::SEAT_VOTER && !is_sound(ReplicaId(member.id()));
     };
-    return MayDecide(&members, world_.replicas(), is_sound) &&
+    return QuorumsOf(plan_).AreBothMet(&members, world_.replicas(), is_sound) &&
            std::none_of(members.members().begin(), members.members().end(), is_stuck);
   };
   if (checkers_.forked()) return true;
-  if (checkers_.members().members().empty()) return !MayDecide(nullptr, FoundersOf(plan_), is_sound);
+  if (checkers_.members().members().empty()) return !QuorumsOf(plan_).AreBothMet(nullptr, FoundersOf(plan_), is_sound);
   // A later configuration is in force where it is in the log, committed or not.
   for (const v1::Member& member : checkers_.members().members()) {
     const replica::ServerView* const view = is_sound(ReplicaId(member.id())) ? ServerAt(world_, member.id() - 1) : nullptr;

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "sim/base/decision.h"
 #include "sim/run/nodes.h"
+#include "sim/run/quorums.h"
 
 namespace bramah::sim {
 namespace {
@@ -55,7 +55,7 @@ bool CanSpareDisk(const World& world, ProcessId replica) {
     if (id == replica || !KeepsDisk(world, id)) continue;
     if (!KnowsDisk(ServerAt(world, id), Find(members, id) != nullptr, replica, newest->configured_at)) return false;
   }
-  return MayDecide(&members, world.replicas(), [&](ReplicaId id) {
+  return QuorumsOf(world.plan()).AreBothMet(&members, world.replicas(), [&](ReplicaId id) {
     return id.value() - 1 != replica && KeepsDisk(world, id.value() - 1);
   });
 }

@@ -182,7 +182,7 @@ void ResourceChecker::CheckStepDown(const ProcessStep& step, const Replica& own)
   const auto is_other_and_alive = [&](ReplicaId id) {
     return id.value() != step.number && replicas_[id.value() - 1].alive_at >= alive_since;
   };
-  if (!MayDecide(view.configuration, settings_.replicas, is_other_and_alive)) {
+  if (!settings_.quorums.AreBothMet(view.configuration, settings_.replicas, is_other_and_alive)) {
     step.Report("cause.halt/step_down", "steps down for its disk although the others cannot elect a successor");
   }
 }

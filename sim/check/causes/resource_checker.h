@@ -21,6 +21,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "sim/base/decision.h"
 #include "sim/check/step.h"
 
 namespace bramah::sim {
@@ -31,6 +32,7 @@ struct ResourceSettings {
   uint64_t volume_bytes = 0;        // The size of each replica's volume. 0 if disks are unbounded.
   uint64_t resident_bytes = 0;      // How much of the applied and written entries a follower may keep in memory.
   bool syncs_every_second = false;  // Whether replicas acknowledge entries once they are written, and sync them later.
+  Quorums quorums = {};
 };
 
 // One checker serves all replicas of a cell.

@@ -104,6 +104,16 @@ TEST_F(ResourceCheckerTest, ALeaderGivesUpItsLeaseOnlyForAStalledDiskAndALivingM
   EXPECT_EQ(StepDownAt(4 * kSecond), "cause.halt/step_down");
 }
 
+TEST_F(ResourceCheckerTest, ALeaderKeepsItsLeaseIfTheOthersAreNoElectionQuorum) {
+  checker_ = ResourceChecker({.replicas = 3, .resident_bytes = 5'000, .quorums = {.election = 3}});
+  members_.set_election_min_ns(kSecond);
+  for (const uint32_t id : {1, 2, 3}) members_.add_members()->set_id(id);
+  checker_.Heard(0, 2);
+  checker_.Heard(0, 3);
+  AppendEntries(1);
+  EXPECT_EQ(StepDownAt(2 * kSecond), "cause.halt/step_down");
+}
+
 TEST_F(ResourceCheckerTest, ALateSyncIsDueAfterASecondOfAnIdleDisk) {
   checker_ = ResourceChecker({.replicas = 1, .resident_bytes = 5'000, .syncs_every_second = true});
   AppendEntries(1);

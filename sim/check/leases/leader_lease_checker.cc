@@ -11,6 +11,7 @@ namespace bramah::sim {
 LeaderLeaseChecker::LeaderLeaseChecker(const LeaseSettings& settings, ReplicaId self, Term term, Time elected_at)
     : length_(settings.Claimable(settings.election_min)),
       quorum_reads_(settings.quorum_reads),
+      commit_quorum_(settings.quorums.commit),
       self_(self),
       term_(term),
       stamped_at_(elected_at) {}
@@ -28,7 +29,7 @@ void LeaderLeaseChecker::Begin(const LocalStep& step, const replica::ServerView&
   if (configuration_.members().empty() || view.configured_at != configured_at_) {
     configuration_ = *view.configuration;
     configured_at_ = view.configured_at;
-    alone_ = MayDecide(&configuration_, /*replicas=*/0, [this](ReplicaId id) { return id == self_; });
+    alone_ = MayDecide(&configuration_, /*replicas=*/0, commit_quorum_, [this](ReplicaId id) { return id == self_; });
     Confirm(step.local);
   }
   CheckClaim(step);
@@ -49,7 +50,7 @@ void LeaderLeaseChecker::Confirm(Time now) {
     const auto has_promised = [&](ReplicaId id) {
       return id == self_ || (id.value() < acknowledged_.size() && acknowledged_[id.value()] >= start);
     };
-    if (MayDecide(&configuration_, /*replicas=*/0, has_promised)) confirmed_at_ = start;
+    if (MayDecide(&configuration_, /*replicas=*/0, commit_quorum_, has_promised)) confirmed_at_ = start;
   }
 }
 

@@ -59,6 +59,7 @@ class LeaderLeaseChecker {
 
   Duration length_;  // How long a lease lasts from the start of its round.
   bool quorum_reads_;
+  uint32_t commit_quorum_;  // If not 0, so many voters take the place of a majority.
   ReplicaId self_;
   Term term_;
   Time stamped_at_;                  // When the leader last appended an entry, or else when it was elected.

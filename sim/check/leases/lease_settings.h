@@ -6,6 +6,7 @@
 
 #include "absl/numeric/int128.h"
 #include "core/base/time.h"
+#include "sim/base/decision.h"
 
 namespace bramah::sim {
 
@@ -17,6 +18,7 @@ struct LeaseSettings {
   int64_t rho_ppm = 0;        // The bound on the rate error of a clock, in parts per million.
   bool quorum_reads = false;  // Whether a master proves its authority by a confirmed round instead of its leader lease.
   uint64_t zookeeper_window = 256 << 10;  // The number of bytes that a ZooKeeper client may leave unread.
+  Quorums quorums = {};
 
   // Returns how long a process may rely on what another has promised for `length`: that length less the drift, rounded
   // down. The arithmetic is not shared with the core, so that a mistake in the core's shows.

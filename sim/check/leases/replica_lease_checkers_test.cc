@@ -90,6 +90,33 @@ TEST_F(VotePromiseCheckerTest, OffersToReplaceItsLeaderOnlyWhileAnotherVoterResp
   EXPECT_THAT(offer(501), StartsWith("cause.halt"));
 }
 
+TEST_F(VotePromiseCheckerTest, OffersToReplaceItsLeaderOnlyIfBothQuorumsRespond) {
+  for (const Quorums quorums : {Quorums{.election = 3}, Quorums{.commit = 3}}) {
+    ReplicaLeaseCheckers checker({.election_min = 100, .quorums = quorums}, ReplicaId(1));
+    Receive<v1::VoteReply>("term: 1", /*conn=*/4, /*sender=*/3);
+    EXPECT_EQ(Play(400, checker, view_), "");
+    Receive<v1::AppendRequest>("term: 1 stalled: true");
+    Send<v1::AppendReply>("term: 1 can_elect: true");
+    EXPECT_THAT(Play(410, checker, view_), StartsWith("cause.halt"));
+  }
+}
+
+TEST_F(VotePromiseCheckerTest, ALeaderLeaseNeedsTheAcknowledgementsOfTheCommitQuorum) {
+  view_.role = replica::Role::kLeader;
+  for (const uint32_t quorum : {1, 2, 3}) {
+    for (const bool acknowledged : {false, true}) {
+      ReplicaLeaseCheckers checker({.election_min = 100, .quorums = {.commit = quorum}}, ReplicaId(1));
+      view_.authority_until = 0;
+      Send<v1::AppendRequest>("term: 1 round: 1");
+      EXPECT_EQ(Play(1'000, checker, view_), "");
+      if (acknowledged) Receive<v1::AppendReply>("term: 1 round: 1");
+      view_.authority_until = 1'050;
+      const uint32_t voters = acknowledged ? 2 : 1;
+      EXPECT_EQ(Play(1'010, checker, view_).starts_with("lease.leader"), voters < quorum) << voters << " of " << quorum;
+    }
+  }
+}
+
 TEST_F(VotePromiseCheckerTest, AFollowerGrantsNoLease) {
   Send<v1::KeepAliveReply>("lease_ns: 1");
   EXPECT_THAT(At(500), HasSubstr("does not lead"));

@@ -64,7 +64,7 @@ void VotePromiseChecker::CheckRollCall(const LocalStep& step, const v1::Configur
     return responded != responded_at_.end() && step.local - responded->second <= election_min_;
   };
   step.Judged("cause.halt");
-  if (!MayDecide(&members, /*replicas=*/0, responds)) {
+  if (!quorums_.AreBothMet(&members, /*replicas=*/0, responds)) {
     step.Report("cause.halt", "offers to replace its leader without a majority that responds");
   }
 }

@@ -16,6 +16,7 @@
 
 #include <map>
 
+#include "sim/base/decision.h"
 #include "sim/check/leases/lease_settings.h"
 #include "sim/check/step.h"
 
@@ -24,7 +25,8 @@ namespace bramah::sim {
 // Each start of a replica needs a new checker. All times are by the replica's clock.
 class VotePromiseChecker {
  public:
-  VotePromiseChecker(const LeaseSettings& settings, ReplicaId self) : election_min_(settings.election_min), self_(self) {}
+  VotePromiseChecker(const LeaseSettings& settings, ReplicaId self)
+      : election_min_(settings.election_min), quorums_(settings.quorums), self_(self) {}
 
   // Records the input of a step. Must be called before Sent. `term` is the replica's term after the step.
   void Begin(const LocalStep& step, Term term);
@@ -45,6 +47,7 @@ class VotePromiseChecker {
   void CheckRollCall(const LocalStep& step, const v1::Configuration& members) const;
 
   Duration election_min_;  // How long a promise lasts.
+  Quorums quorums_;
   ReplicaId self_;
   std::map<ReplicaId, Time> responded_at_;  // When the latest VoteReply of each replica arrived.
   Time promised_until_ = kLongAgo;          // The end of the latest promise.

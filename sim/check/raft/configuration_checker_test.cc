@@ -82,11 +82,25 @@ TEST(Decision, NeedsBothMajoritiesWhileMembersChange) {
   joint.mutable_members(0)->set_seat(v1::SEAT_LEAVING);
   joint.mutable_members(3)->set_seat(v1::SEAT_JOINING);
   const auto decide = [&](uint32_t a, uint32_t b) {
-    return MayDecide(&joint, 4, [=](ReplicaId id) { return id.value() == a || id.value() == b; });
+    return MayDecide(&joint, 4, /*quorum=*/0, [=](ReplicaId id) { return id.value() == a || id.value() == b; });
   };
   EXPECT_TRUE(decide(2, 3));
   EXPECT_FALSE(decide(1, 2));
   EXPECT_FALSE(decide(3, 4));
+}
+
+TEST(Decision, AQuorumOfAGivenSizeNeedsSoManyVotersOrAll) {
+  const auto first = [](uint32_t count) { return [count](ReplicaId id) { return id.value() <= count; }; };
+  EXPECT_TRUE(MayDecide(nullptr, 5, 2, first(2)));
+  EXPECT_FALSE(MayDecide(nullptr, 5, 2, first(1)));
+  EXPECT_FALSE(MayDecide(nullptr, 5, 4, first(3)));
+  EXPECT_TRUE(MayDecide(nullptr, 1, 4, first(1)));
+  for (const Quorums quorums : {Quorums{.election = 4, .commit = 2}, Quorums{.commit = 4}}) {
+    EXPECT_TRUE(quorums.AreBothMet(nullptr, 5, first(4)));
+    EXPECT_FALSE(quorums.AreBothMet(nullptr, 5, first(3)));
+    EXPECT_FALSE(quorums.MayBeDisjoint(5));
+  }
+  EXPECT_TRUE(Quorums{.commit = 2}.MayBeDisjoint(5));
 }
 
 }  // namespace

@@ -99,7 +99,8 @@ void DurabilityChecker::CheckRecovery(Time at, ReplicaId replica, const ServerVi
 
 void DurabilityChecker::CheckElected(Time at, ReplicaId replica, const ServerView& view) {
   if (Of(replica).disk.HoldsVote(view.term, replica)) return;
-  const bool by_others = MayDecide(view.configuration, static_cast<uint32_t>(replicas_.size()), [&](ReplicaId voter) {
+  const auto count = static_cast<uint32_t>(replicas_.size());
+  const bool by_others = MayDecide(view.configuration, count, raft_->quorums().election, [&](ReplicaId voter) {
     return voter != replica && raft_->VoteIn(view.term, voter) == replica;
   });
   if (by_others) return;
@@ -112,8 +113,8 @@ void DurabilityChecker::CheckCommit(Time at, ReplicaId replica, const ServerView
   const auto count = static_cast<uint32_t>(replicas_.size());
   // What is committed may change the members in the same step.
   const std::optional<v1::Configuration>& before = Of(replica).configuration;
-  if (MayDecide(view.configuration, count, covers)) return;
-  if (before.has_value() && MayDecide(&*before, count, covers)) return;
+  if (MayDecide(view.configuration, count, raft_->quorums().commit, covers)) return;
+  if (before.has_value() && MayDecide(&*before, count, raft_->quorums().commit, covers)) return;
   std::string disks;
   for (uint32_t id = 1; id <= count; ++id) {
     if (covers(ReplicaId(id))) absl::StrAppend(&disks, " r", id);
@@ -127,8 +128,13 @@ void DurabilityChecker::CheckElectable(Time at, ReplicaId leader, const ServerVi
     reporter_->Report("raft.electable", at, absl::StrCat("r", leader.value(), " committed index ", view.commit.value(), why...),
                       {Subject::Replica(leader.value())});
   };
-  reporter_->Judged("raft.electable");
-  for (uint32_t id = 1; id <= replicas_.size(); ++id) {
+  const bool is_foreseen = raft_->quorums().MayBeDisjoint(static_cast<uint32_t>(replicas_.size()));
+  if (is_foreseen) {
+    reporter_->NotJudged("raft.electable", "the plan's election and commit quorums need not share a voter");
+  } else {
+    reporter_->Judged("raft.electable");
+  }
+  for (uint32_t id = 1; id <= replicas_.size() && !is_foreseen; ++id) {
     const ShadowLog& log = raft_->log(ReplicaId(id));
     const bool has = view.commit <= log.base() || (log.Holds(view.commit) && log.At(view.commit) == mark);
     if (!has && CouldWin(ReplicaId(id))) fail("; r", id, " lacks that entry and could still win an election");
@@ -143,7 +149,7 @@ bool DurabilityChecker::CouldWin(ReplicaId candidate) {
   if (own.disk_lost || !log.last()) return false;
   const std::pair end(log.TermAt(log.last()), log.last());
   return MayDecide(own.configuration.has_value() ? &*own.configuration : nullptr, static_cast<uint32_t>(replicas_.size()),
-                   [&](ReplicaId voter) { return !Of(voter).disk_lost && DurableEnd(voter) <= end; });
+                   raft_->quorums().election, [&](ReplicaId voter) { return !Of(voter).disk_lost && DurableEnd(voter) <= end; });
 }
 
 // While a newer snapshot is being installed, the term of the durable one is known only by its upper bound.

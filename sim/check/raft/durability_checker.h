@@ -2,14 +2,16 @@
 // its logs late, entries that were only written count, too, and whose machine then goes down counts as one whose disk is lost.
 //
 //   - a granted vote leaves when both slots hold it, an acknowledged append or snapshot when log, snapshot and term are on disk
-//   - a leader counts its own vote and its own entries only when they are durable: what it commits is on a majority of the disks
+//   - a leader counts its own vote and its own entries only when they are durable: what it commits is on a quorum of the disks
 //   - what was told is still there after every recovery
 //   - who lost his disk never acknowledges anything again: nobody takes him for the member that he was [D-31]
 //
 // Two more invariants rest on the same knowledge of the disks. They break at the mistake, several elections before Raft's five.
 //
 //   raft.electable   a leader commits only up to an entry of its own term, and then no replica that lacks the entry could
-//                    win an election in its own configuration, even if all voters fell back to their durable logs
+//                    win an election in its own configuration, even if all voters fell back to their durable logs. The second
+//                    part is not judged if the plan's quorums may be disjoint: it would only restate their sizes at the first
+//                    commit, and end the run before raft.leader_completeness can show a loss
 //   raft.true_match  a follower has acknowledged its match index in the leader's term, and has that entry or a later term
 #ifndef BRAMAH_SIM_CHECK_RAFT_DURABILITY_CHECKER_H_
 #define BRAMAH_SIM_CHECK_RAFT_DURABILITY_CHECKER_H_
@@ -31,7 +33,7 @@ namespace bramah::sim {
 
 class DurabilityChecker {
  public:
-  // `raft` sees every step before this checker does.
+  // `raft` sees every step before this checker does, and knows the quorums.
   DurabilityChecker(uint32_t replicas, bool synced_late, const RaftChecker* raft, Reporter* reporter);
 
   // Precedes Carried. One crash must not be able to tear both slots of the vote.

@@ -181,7 +181,7 @@ TEST_F(DurableStateTest, ASegmentThatContinuesEarlierSupersedesWhatFollowedThere
 
 class DurabilityCheckerTest : public testing::Test {
  protected:
-  DurabilityCheckerTest() : raft_(3, &reporter_), checker_(3, false, &raft_, &reporter_) {
+  explicit DurabilityCheckerTest(Quorums quorums = {}) : raft_(3, &reporter_, quorums), checker_(3, false, &raft_, &reporter_) {
     for (uint32_t i = 1; i <= 3; ++i) {
       Disk(ReplicaId(i), Format());
       Step(ReplicaId(i), true);
@@ -530,6 +530,42 @@ TEST_F(DurabilityCheckerTest, ACommitThatIsNotOnAMajorityOfTheDisks) {
   Step(kR1);
   EXPECT_EQ(Fired(), kId);
 }
+
+struct QuorumCase {
+  Quorums quorums;
+  uint32_t disks;     // that have the entry when r1 commits it
+  const char* fired;  // empty: no checker
+  uint64_t judged;    // cases of raft.electable
+};
+
+class CommitQuorumTest : public DurabilityCheckerTest, public testing::WithParamInterface<QuorumCase> {
+ protected:
+  CommitQuorumTest() : DurabilityCheckerTest(GetParam().quorums) {}
+};
+
+TEST_P(CommitQuorumTest, ACommitIsJudgedByThePlansSizes) {
+  for (uint32_t id = 1; id <= 3; ++id) {
+    Append(ReplicaId(id), 1, "a");
+    Save(ReplicaId(id), 1, {MakeEntry(1, "a")});
+    Vote(ReplicaId(id), 2, kR1);
+    SaveVote(ReplicaId(id), 2, 1);
+  }
+  At(kR1).Lead(2, kR1);
+  for (uint32_t id = 1; id <= GetParam().disks; ++id) {
+    Append(ReplicaId(id), 2, "b");
+    Save(ReplicaId(id), 2, {MakeEntry(2, "b")});
+  }
+  At(kR1).Commit(2);
+  Step(kR1);
+  EXPECT_EQ(Fired(), GetParam().fired);
+  EXPECT_EQ(reporter_.cases().judged[CheckerIndex("raft.electable").value], GetParam().judged);
+}
+
+// In the last case r2 and r3 could elect a leader without the entry, as the sizes alone tell.
+INSTANTIATE_TEST_SUITE_P(Sizes, CommitQuorumTest,
+                         testing::Values(QuorumCase{{.election = 3, .commit = 1}, 1, "", 1}, QuorumCase{{.commit = 3}, 3, "", 1},
+                                         QuorumCase{{.commit = 3}, 2, "raft.durable_before_ack", 1},
+                                         QuorumCase{{.commit = 1}, 1, "", 0}));
 
 TEST_F(DurabilityCheckerTest, ACommitOnAMajorityWithoutTheLeaderIsFine) {
   Vote(kR2, 1, kR1);

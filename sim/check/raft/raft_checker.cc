@@ -23,9 +23,15 @@ std::vector<Witness> Earlier(Time at, ReplicaId replica, const Words&... words) 
   return {{at, Subject::Replica(replica.value()), absl::StrCat(words...)}};
 }
 
+// A snapshot counts as having all entries up to its index.
+bool HasEntry(const ShadowLog& log, LogIndex index, Term term) {
+  return index <= log.base() || (log.Holds(index) && log.At(index).term == term);
+}
+
 }  // namespace
 
-RaftChecker::RaftChecker(uint32_t replicas, Reporter* reporter) : reporter_(reporter), seen_(replicas) {}
+RaftChecker::RaftChecker(uint32_t replicas, Reporter* reporter, Quorums quorums)
+    : reporter_(reporter), quorums_(quorums), seen_(replicas) {}
 
 void RaftChecker::Booted(ReplicaId replica) { Crashed(replica); }
 
@@ -50,10 +56,13 @@ LogIndex RaftChecker::AfterStep(Time at, ReplicaId replica, const ServerView& vi
                       absl::StrCat(Name(replica), " went back from term ", seen.term.value(), " to ", view.term.value()));
   }
   if (view.vote && (view.vote != seen.vote || view.term != seen.term)) NoteVote(at, replica, seen, view);
+  const bool has_won = view.role == Role::kLeader && (seen.role != Role::kLeader || view.term != seen.term);
+  // A second leader of a term also stores an entry that breaks log matching, but that is only the consequence.
+  if (has_won) CheckSoleLeader(at, replica, view);
   const LogIndex rewritten = SyncLog(at, replica, view);
   if (view.changed_from && view.role == Role::kLeader) reporter_->Judged("raft.leader_append_only");
   if (rewritten) NoteRewrite(at, replica, view, rewritten);
-  if (view.role == Role::kLeader && (seen.role != Role::kLeader || view.term != seen.term)) NoteLeader(at, replica, view);
+  if (has_won) NoteLeader(at, replica, view);
   if (view.commit != seen.commit) NoteCommit(at, replica, view);
   if (view.applied != seen.applied) NoteApplied(at, replica, view);
   seen.any = true;
@@ -87,7 +96,7 @@ void RaftChecker::NoteVote(Time at, ReplicaId replica, const Seen& seen, const S
   ballot = {view.vote, seen.incarnation, at};
 }
 
-void RaftChecker::NoteLeader(Time at, ReplicaId replica, const ServerView& view) {
+void RaftChecker::CheckSoleLeader(Time at, ReplicaId replica, const ServerView& view) {
   const auto [first, since] = leaders_.try_emplace(view.term, replica, at).first->second;
   reporter_->Judged("raft.election_safety");
   if (first != replica) {
@@ -95,8 +104,12 @@ void RaftChecker::NoteLeader(Time at, ReplicaId replica, const ServerView& view)
                       absl::StrCat(Name(first), " and ", Name(replica), " are both leaders of term ", view.term.value()), {},
                       Earlier(since, first, "wins term ", view.term.value()));
   }
+}
+
+void RaftChecker::NoteLeader(Time at, ReplicaId replica, const ServerView& view) {
   std::string voters;
-  const bool elected = MayDecide(view.configuration, static_cast<uint32_t>(seen_.size()), [&](ReplicaId voter) {
+  const auto count = static_cast<uint32_t>(seen_.size());
+  const bool elected = MayDecide(view.configuration, count, quorums_.election, [&](ReplicaId voter) {
     const bool voted = VoteIn(view.term, voter) == replica;
     if (voted) absl::StrAppend(&voters, " ", Name(voter));
     return voted;
@@ -113,20 +126,37 @@ void RaftChecker::NoteLeader(Time at, ReplicaId replica, const ServerView& view)
 }
 
 void RaftChecker::CheckComplete(Time at, ReplicaId leader, Term leader_term, Term commit_term, const Committed& committed) {
-  const ShadowLog& log = Of(leader).log;
   reporter_->Judged("raft.leader_completeness");
-  if (committed.index <= log.base()) return;
-  if (log.Holds(committed.index) && log.At(committed.index).term == committed.term) return;
+  if (HasEntry(Of(leader).log, committed.index, committed.term)) return;
+  ReportLost(at, leader, leader_term, commit_term, committed);
+}
+
+void RaftChecker::ReportLost(Time at, ReplicaId leader, Term leader_term, Term commit_term, const Committed& committed) {
+  const uint64_t index = committed.index.value();
+  std::vector<Witness> witnesses = Earlier(committed.at, committed.by, "commits index ", index, ", an entry of term ",
+                                           committed.term.value(), ", in term ", commit_term.value());
+  std::string voters;
+  for (uint32_t id = 1; id <= seen_.size(); ++id) {
+    if (VoteIn(leader_term, ReplicaId(id)) != leader) continue;
+    absl::StrAppend(&voters, " r", id);
+    witnesses.push_back({ballots_[leader_term][id - 1].at, Subject::Replica(id),
+                         absl::StrCat("votes for ", Name(leader), " in term ", leader_term.value())});
+  }
+  std::string holders;
+  for (uint32_t id = 1; id <= seen_.size(); ++id) {
+    if (!HasEntry(seen_[id - 1].log, committed.index, committed.term)) continue;
+    absl::StrAppend(&holders, " r", id);
+    witnesses.push_back({at, Subject::Replica(id), absl::StrCat("stores index ", index, " of term ", committed.term.value())});
+  }
+  const ShadowLog& log = Of(leader).log;
+  const std::string instead =
+      log.Holds(committed.index) ? absl::StrCat("an entry of term ", log.At(committed.index).term.value()) : "nothing";
   reporter_->Report("raft.leader_completeness", at,
-                    absl::StrCat(Name(leader), ", leader of term ", leader_term.value(), ", has ",
-                                 log.Holds(committed.index)
-                                     ? absl::StrCat("an entry of term ", log.At(committed.index).term.value())
-                                     : "nothing",
-                                 " at index ", committed.index.value(), ", where an entry of term ", committed.term.value(),
-                                 " was committed in term ", commit_term.value()),
-                    {},
-                    Earlier(committed.at, committed.by, "commits index ", committed.index.value(), ", an entry of term ",
-                            committed.term.value(), ", in term ", commit_term.value()));
+                    absl::StrCat(Name(leader), ", leader of term ", leader_term.value(), ", has ", instead, " at index ", index,
+                                 ", where an entry of term ", committed.term.value(), " was committed in term ",
+                                 commit_term.value(), "; the committed entry is stored by", holders.empty() ? " none" : holders,
+                                 ", and ", Name(leader), " was elected by", voters),
+                    {}, std::move(witnesses));
 }
 
 LogIndex RaftChecker::SyncLog(Time at, ReplicaId replica, const ServerView& view) {

@@ -1,6 +1,6 @@
 // The five properties of Raft [Raft Figure 3], and that commit and applied indexes never fall.
 //
-//   raft.election_safety       at most one leader per term, elected by votes of a majority, one vote per voter and term
+//   raft.election_safety       at most one leader per term, elected by votes of a quorum, one vote per voter and term
 //   raft.leader_append_only    a leader never replaces or removes entries of its own log while its term lasts
 //   raft.log_matching          equal index and term mean equal entry and equal predecessor, for ever
 //   raft.leader_completeness   a leader's log holds everything that was committed in an earlier term
@@ -19,6 +19,7 @@
 
 #include "absl/container/inlined_vector.h"
 #include "core/replica/view.h"
+#include "sim/base/decision.h"
 #include "sim/check/raft/shadow_log.h"
 #include "sim/check/reporter.h"
 
@@ -26,7 +27,9 @@ namespace bramah::sim {
 
 class RaftChecker {
  public:
-  RaftChecker(uint32_t replicas, Reporter* reporter);
+  RaftChecker(uint32_t replicas, Reporter* reporter, Quorums quorums = {});
+
+  const Quorums& quorums() const { return quorums_; }
 
   void Booted(ReplicaId replica);
   void Crashed(ReplicaId replica);
@@ -80,8 +83,11 @@ class RaftChecker {
   const Seen& Of(ReplicaId replica) const { return seen_[replica.value() - 1]; }
 
   void NoteVote(Time at, ReplicaId replica, const Seen& seen, const replica::ServerView& view);
+  void CheckSoleLeader(Time at, ReplicaId replica, const replica::ServerView& view);
   void NoteLeader(Time at, ReplicaId replica, const replica::ServerView& view);
   void CheckComplete(Time at, ReplicaId leader, Term leader_term, Term commit_term, const Committed& committed);
+  // Reports that `leader` lacks the entry, with the replicas that have it and the voters that elected `leader`.
+  void ReportLost(Time at, ReplicaId leader, Term leader_term, Term commit_term, const Committed& committed);
   // Brings the copy of the log up to date; returns the lowest index at which an entry was replaced or removed, none if none was.
   LogIndex SyncLog(Time at, ReplicaId replica, const replica::ServerView& view);
   void CheckEntry(Time at, ReplicaId replica, LogIndex index, const EntryMark& mark, Term previous_term);
@@ -91,6 +97,7 @@ class RaftChecker {
   void Trim();
 
   Reporter* reporter_;
+  Quorums quorums_;
   std::vector<Seen> seen_;
   std::map<Term, std::pair<ReplicaId, Time>> leaders_;  // and since when
   std::map<Term, std::vector<Ballot>> ballots_;         // by voter

@@ -16,7 +16,7 @@ constexpr ReplicaId kR3(3);
 // Three replicas; r1 was elected in term 1 by itself and r2.
 class RaftCheckerTest : public testing::Test {
  protected:
-  RaftCheckerTest() : checker_(3, &reporter_) {
+  explicit RaftCheckerTest(Quorums quorums = {}) : checker_(3, &reporter_, quorums) {
     for (const ReplicaId id : {kR1, kR2, kR3}) Step(id);
     Vote(kR2, 1, kR1);
     Elect(kR1, 1);
@@ -98,6 +98,14 @@ TEST_F(RaftCheckerTest, TwoLeadersOfATermBreakElectionSafety) {
   At(kR3).Lead(1, kR3);
   Step(kR3);
   EXPECT_EQ(Fired(), "raft.election_safety");
+}
+
+TEST_F(RaftCheckerTest, ASecondLeaderIsReportedBeforeItsFirstEntry) {
+  Append(kR1, 1, "a");
+  Vote(kR3, 1, kR3);
+  At(kR3).Lead(1, kR3);
+  Append(kR3, 1, "b");
+  EXPECT_EQ(reporter_.first().value_or(Violation()).message, "r1 and r3 are both leaders of term 1");
 }
 
 TEST_F(RaftCheckerTest, TwoVotesInATermBreakElectionSafety) {
@@ -195,6 +203,33 @@ TEST_F(RaftCheckerTest, ALeaderWithoutACommittedEntryBreaksCompleteness) {
   const Violation violation = reporter_.first().value();
   EXPECT_TRUE(violation.witnesses.at(0).Text().starts_with("r1 commits index 1, an entry of term 1"));
   EXPECT_LT(violation.witnesses.at(0).at, violation.at);
+}
+
+class UnanimousElectionTest : public RaftCheckerTest {
+ protected:
+  UnanimousElectionTest() : RaftCheckerTest({.election = 3}) {}
+};
+
+TEST_F(UnanimousElectionTest, AMajorityOfTheVotesIsTooFew) {
+  EXPECT_EQ(reporter_.first().value_or(Violation()).message, "r1 leads term 1 with too few votes: r1 r2");
+}
+
+class DisjointQuorumsTest : public RaftCheckerTest {
+ protected:
+  DisjointQuorumsTest() : RaftCheckerTest({.election = 1, .commit = 2}) {}
+};
+
+TEST_F(DisjointQuorumsTest, ALostEntryIsReportedWithItsHoldersAndTheVoters) {
+  Append(kR1, 1, "a");
+  Append(kR2, 1, "a");
+  Commit(kR1, 1);
+  Elect(kR3, 2);
+  EXPECT_EQ(reporter_.first().value_or(Violation()).message,
+            "r3, leader of term 2, has nothing at index 1, where an entry of term 1 was committed in term 1; the committed "
+            "entry is stored by r1 r2, and r3 was elected by r3");
+  EXPECT_EQ(WitnessText(reporter_),
+            "9: r1 commits index 1, an entry of term 1, in term 1; 10: r3 votes for r3 in term 2; "
+            "11: r1 stores index 1 of term 1; 11: r2 stores index 1 of term 1");
 }
 
 TEST_F(RaftCheckerTest, AnEntryCommittedTooLateBreaksCompletenessOfALaterLeader) {

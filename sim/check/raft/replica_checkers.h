@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/api/effects.h"
+#include "sim/base/decision.h"
 #include "sim/check/raft/authority_checker.h"
 #include "sim/check/raft/configuration_checker.h"
 #include "sim/check/raft/digest_checker.h"
@@ -17,8 +18,8 @@ namespace bramah::sim {
 
 struct ReplicaCheckers {
   // `clocks`: by id - 1. `reporter` outlives the checkers.
-  ReplicaCheckers(const std::vector<LocalClock>& clocks, bool synced_late, Reporter* reporter)
-      : raft(static_cast<uint32_t>(clocks.size()), reporter),
+  ReplicaCheckers(const std::vector<LocalClock>& clocks, bool synced_late, Quorums quorums, Reporter* reporter)
+      : raft(static_cast<uint32_t>(clocks.size()), reporter, quorums),
         durability(static_cast<uint32_t>(clocks.size()), synced_late, &raft, reporter),
         configurations(static_cast<uint32_t>(clocks.size()), reporter),
         authority(clocks, reporter),

@@ -5,6 +5,7 @@
 #include "sim/plan/plan.h"
 #include "sim/plan/timing.h"
 #include "sim/run/nodes.h"
+#include "sim/run/quorums.h"
 #include "sim/world/world.h"
 
 namespace bramah::sim {
@@ -25,6 +26,7 @@ CheckContext ContextOf(const v1::Plan& plan, const RunOptions& options) {
   context.paranoid = options.paranoid;
   context.ignored = options.ignored;
   context.refused_excuses = options.refused_excuses;
+  context.quorums = QuorumsOf(plan);
   return context;
 }
 
@@ -36,6 +38,7 @@ LeaseSettings LeaseSettingsOf(const v1::Plan& plan) {
   // Without the voters' promise there is no leader lease, so each read needs a quorum round.
   settings.quorum_reads = plan.knobs().quorum_reads() || !promise;
   if (plan.knobs().zk_window_bytes() != 0) settings.zookeeper_window = plan.knobs().zk_window_bytes();
+  settings.quorums = QuorumsOf(plan);
   return settings;
 }
 
@@ -113,7 +116,8 @@ ResourceSettings ResourceSettingsOf(const v1::Plan& plan) {
   return {.replicas = plan.replicas(),
           .volume_bytes = plan.disk().volume_bytes(),
           .resident_bytes = knobs.resident_bytes() == 0 ? kResidentBytesByDefault : knobs.resident_bytes(),
-          .syncs_every_second = knobs.durability() == v1::Knobs::EVERY_SECOND};
+          .syncs_every_second = knobs.durability() == v1::Knobs::EVERY_SECOND,
+          .quorums = QuorumsOf(plan)};
 }
 
 AddressSettings AddressSettingsOf(const v1::Plan& plan) {

@@ -70,7 +70,7 @@ void CheckerSuite::Attach(World& world, RecordState record) {
   const bool has_foreign_cell = world.processes_with_strangers() > world.processes();
   if (has_foreign_cell) {
     const std::vector<LocalClock> clocks(world.replicas());
-    foreign_ = std::make_unique<ReplicaCheckers>(clocks, settings_.foreign_synced_late, reporter_);
+    foreign_ = std::make_unique<ReplicaCheckers>(clocks, settings_.foreign_synced_late, settings_.context.quorums, reporter_);
   }
 }
 

@@ -5,12 +5,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/command_facts.h"
-#include "sim/base/decision.h"
 #include "sim/base/incarnation.h"
 #include "sim/plan/timing.h"
 #include "sim/run/liveness/deadlines.h"
 #include "sim/run/liveness/obstacles.h"
 #include "sim/run/nodes.h"
+#include "sim/run/quorums.h"
 
 namespace bramah::sim {
 namespace {
@@ -94,7 +94,7 @@ bool CallChecker::HasWay(ProcessId client, ProcessId leader, Time since) const {
     return known && health_.Since(member, leader) <= since;
   };
   if (health_.Since(client, leader) > since) return false;
-  if (!MayDecide(ServerAt(world_, leader)->configuration, world_.replicas(), follows)) return false;
+  if (!QuorumsOf(plan).AreBothMet(ServerAt(world_, leader)->configuration, world_.replicas(), follows)) return false;
   // A client behind a load balancer does not choose its server. A client with a seed list may have to learn of the master from
   // another replica.
   const ProcessId first = plan.balancer() || plan.seed_list() ? 0 : world_.replicas();

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "sim/base/decision.h"
 #include "sim/run/liveness/deadlines.h"
 #include "sim/run/nodes.h"
+#include "sim/run/quorums.h"
 
 namespace bramah::sim {
 namespace {
@@ -22,7 +22,7 @@ std::optional<Obstacle> FindLeaderObstacle(const World& world) {
     const replica::ServerView* const view = ServerAt(world, id.value() - 1);
     return view != nullptr && view->ready && !world.HasLostDisk(id.value() - 1);
   };
-  if (newest == nullptr || !MayDecide(newest->configuration, world.replicas(), is_ready))
+  if (newest == nullptr || !QuorumsOf(world.plan()).AreBothMet(newest->configuration, world.replicas(), is_ready))
     return Obstacle{kProgress, "no replica serves as master: a majority is lost"};
   return Obstacle{kStable, "there is no leader"};
 }

@@ -9,6 +9,7 @@
 #include "sim/run/liveness/deadlines.h"
 #include "sim/run/liveness/obstacles.h"
 #include "sim/run/nodes.h"
+#include "sim/run/quorums.h"
 
 namespace bramah::sim {
 
@@ -58,7 +59,8 @@ bool MajorityChecker::Progresses() {
     if (id != *leader && follower->durable < needed_) position += follower->durable.value() + snapshot_offsets_[id];
     return true;
   };
-  if (world_.IsPaused(*leader) || !MayDecide(view.configuration, world_.replicas(), answers)) return committed;
+  if (world_.IsPaused(*leader)) return committed;
+  if (!MayDecide(view.configuration, world_.replicas(), QuorumsOf(world_.plan()).commit, answers)) return committed;
   const bool moved = position != position_;
   position_ = position;
   return moved || view.commit == view.log->last();
@@ -119,7 +121,8 @@ bool MajorityChecker::AreFoundersMet(Time since) const {
 // Of two replicas without a healthy link, one has to be left out.
 std::vector<ProcessId> MajorityChecker::FindClique(const std::vector<ProcessId>& among, ProcessId candidate, Time since) const {
   const auto has = [&among](ReplicaId id) { return std::find(among.begin(), among.end(), id.value() - 1) != among.end(); };
-  if (!has(ReplicaId(candidate + 1)) || !MayDecide(ServerAt(world_, candidate)->configuration, world_.replicas(), has)) return {};
+  if (!has(ReplicaId(candidate + 1))) return {};
+  if (!QuorumsOf(world_.plan()).AreBothMet(ServerAt(world_, candidate)->configuration, world_.replicas(), has)) return {};
   const auto without = [&](ProcessId id) {
     std::vector<ProcessId> rest = among;
     std::erase(rest, id);

@@ -1,5 +1,6 @@
 // MajorityChecker: while a majority is healthy and connected, the cell has a leader that commits, whatever happens to the other
 // replicas. Without such a leader the majority has to begin an election in time, and one of a few elections has to succeed.
+// In a plan with quorums of other sizes, the larger of them takes the place of the majority.
 #ifndef BRAMAH_SIM_RUN_LIVENESS_MAJORITY_H_
 #define BRAMAH_SIM_RUN_LIVENESS_MAJORITY_H_
 
