@@ -11,6 +11,7 @@
 #include "sim/plan/generator/profile_parts.h"
 #include "sim/plan/generator/settings.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/quorums.h"
 
 namespace bramah::sim {
 namespace {
@@ -110,8 +111,8 @@ void FillDisk(DiskStory story, Time at, Duration length, Dice& dice, v1::Plan& p
     LimitVolumes(dice, plan);
     return;
   }
-  const uint32_t minority = (FoundersOf(plan) - 1) / 2;
-  for (uint32_t i = 0; i < std::min(2U, minority); ++i) AddTimedFault(plan, v1::Fault::CRASH_PROCESS, kFollower, at, length);
+  const uint32_t down = std::min(2U, SpareFoundersOf(plan));
+  for (uint32_t i = 0; i < down; ++i) AddTimedFault(plan, v1::Fault::CRASH_PROCESS, kFollower, at, length);
 }
 
 // Clients write steadily for about two seconds, while a disk hangs or is full.
@@ -171,6 +172,7 @@ void DrawDiskStory(const Settings& settings, bool quiet, v1::Plan& plan) {
 
   Dice dice(plan.seed(), Stream::kVolumes, kDiskStoryDraw);
   const auto story = static_cast<DiskStory>(dice.In(0, static_cast<int64_t>(DiskStory::kDamage)));
+  if (story == DiskStory::kDamage && SpareFoundersOf(plan) == 0) return;
   if (story == DiskStory::kDamage && !quiet) {
     // Another fault may restart the master on its damaged files, so the plan must already allow for the loss of one replica.
     if (settings.disks.rotten_replicas == 1) DamageInService(dice, plan);

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/plan/generator/settings.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/quorums.h"
 
 namespace bramah::sim {
 namespace {
@@ -144,13 +145,12 @@ class FaultPlacer {
     PlaceRot();
   }
 
-  // At most a minority rots; beyond that nothing could be promised.
+  // No more replicas rot than the cell can spare; beyond that nothing could be promised.
   void PlaceRot() {
     Dice dice(plan_.seed(), Stream::kFaultTimes, next_family_++);
     const uint32_t founders = FoundersOf(plan_);
-    const uint32_t minority = (founders - 1) / 2;
     const int64_t first = dice.In(0, founders - 1);
-    for (uint32_t i = 0; i < std::min(settings_.disks.rotten_replicas, minority); ++i) {
+    for (uint32_t i = 0; i < std::min(settings_.disks.rotten_replicas, SpareFoundersOf(plan_)); ++i) {
       const std::string victim = absl::StrCat("r", (first + i) % founders + 1);
       Time at = dice.In(plan_.duration_ns() / 10, plan_.duration_ns());
       const int64_t flips = dice.In(1, 4);

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/plan/generator/settings.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/quorums.h"
 #include "sim/plan/streams.h"
 
 namespace bramah::sim {
@@ -18,6 +19,10 @@ void SetFixed(const PlanOptions& options, v1::Plan& plan) {
   if (options.clients) plan.set_clients(*options.clients);
   if (options.quorum_reads) plan.mutable_knobs()->set_quorum_reads(*options.quorum_reads);
   if (options.durability) plan.mutable_knobs()->set_durability(*options.durability);
+  if (SetsQuorums(options)) {
+    plan.mutable_knobs()->set_election_quorum(options.election_quorum);
+    plan.mutable_knobs()->set_commit_quorum(options.commit_quorum);
+  }
   plan.set_held_to_always(options.held_to_always);
   if (options.service != 0) plan.set_clients(options.service);
   for (v1::Workload& workload : *plan.mutable_workload()) workload.set_clients(std::min(workload.clients(), plan.clients()));
@@ -94,6 +99,10 @@ Layers LayersOf(const PlanOptions& options, const Settings& settings) {
 
 // Decides whether the plan has an operator, and adds the replicas that join later.
 void DrawMembers(Layers layers, const PlanOptions& options, Settings& settings, v1::Plan& plan) {
+  if (SetsQuorums(plan)) {
+    settings.admin.members_stay = true;
+    settings.admin.members_change_every = 0;
+  }
   if (layers.operators && plan.clients() > 0 && !plan.clocks_lie()) {
     DrawOperator(settings, plan);
     SetFixed(options, plan);
@@ -129,9 +138,7 @@ void AddWork(Layers layers, const PlanOptions& options, const Settings& settings
   if (settings.service) AskService(options, plan);
 }
 
-}  // namespace
-
-absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
+absl::StatusOr<v1::Plan> DrawWholePlan(uint64_t seed, const PlanOptions& options) {
   const std::string programs = ProgramProfileOf(seed, options);
   const Profile* profile = FindProfile(programs.empty() ? options.profile : "");
   if (profile == nullptr) return absl::InvalidArgumentError(absl::StrCat("unknown profile \"", options.profile, "\""));
@@ -160,6 +167,14 @@ absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   if (settings.mixed) AddRegions(plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   return settings.work.operations == 0 ? plan : Expand(plan);
+}
+
+}  // namespace
+
+absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
+  PlanOptions completed = options;
+  if (SetsQuorums(options)) completed.replicas = options.replicas.value_or(kFoundersWithQuorums);
+  return DrawWholePlan(seed, completed);
 }
 
 std::vector<std::string> ProfileNames() {

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/plan/generator/profile_parts.h"
 #include "sim/plan/generator/settings.h"
+#include "sim/plan/quorums.h"
 #include "sim/plan/timing.h"
 
 namespace bramah::sim {
@@ -80,9 +81,9 @@ void AddResolverTrouble(v1::Plan& plan) {
 }
 
 // A drill needs one cell whose clients dial every replica directly, without certificates. The plan must also be free of an
-// operator's story and of lost disks.
+// operator's story and of lost disks, and may have replicas that are no members.
 bool CanHaveDrill(const v1::Plan& plan) {
-  if (plan.certificates() || plan.balancer() || plan.seed_list() || plan.other_cells() > 0) return false;
+  if (plan.certificates() || plan.balancer() || plan.seed_list() || plan.other_cells() > 0 || SetsQuorums(plan)) return false;
   const auto excludes = [](const v1::Fault& fault) { return IsOfOperator(fault.kind()) || fault.kind() == v1::Fault::LOSE_DISK; };
   return std::ranges::none_of(plan.fault(), excludes);
 }

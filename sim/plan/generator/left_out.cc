@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/quorums.h"
 
 namespace bramah::sim {
 namespace {
@@ -16,6 +17,7 @@ namespace {
 // profile are not expected to have that feature anyway.
 struct ExpectedFeatures {
   absl::string_view stories;
+  absl::string_view stories_with_other_members;
   absl::string_view replacements;
   absl::string_view proxies;
   absl::string_view bit_flips;
@@ -32,6 +34,7 @@ ExpectedFeatures FeaturesExpectedOf(const PlanOptions& options) {
   const auto in_swarm_or = [&](absl::string_view profile) { return is_swarm || absl::StartsWith(options.profile, profile); };
   ExpectedFeatures features;
   if (in_swarm_or("operator")) features.stories = "restores, upgrades, moves and mistakes";
+  if (in_swarm_or("operator")) features.stories_with_other_members = "restored or moved cells";
   if (in_swarm_or("replacement")) features.replacements = "replacements of dead members";
   if (in_swarm_or("proxies")) features.proxies = "proxies";
   if (in_swarm_or("bitrot")) features.bit_flips = "bit flips";
@@ -65,6 +68,13 @@ std::vector<std::string> LeftOutBy(const PlanOptions& options) {
   }
   if (options.clocks_lie) {
     add_sentence("clocks that lie leave out ", {expected.stories, expected.replacements, expected.pods, expected.programs});
+  }
+  if (SetsQuorums(options)) {
+    const uint32_t voters = options.replicas.value_or(kFoundersWithQuorums);
+    const bool needs_all = SpareVoters(voters, options.election_quorum, options.commit_quorum) == 0;
+    add_sentence("quorums need fixed members, and leave out ",
+                 {expected.member_changes, expected.replacements, expected.pods, expected.stories_with_other_members});
+    if (needs_all) add_sentence("a quorum of all voters leaves out ", {expected.bit_flips});
   }
   if (options.service != 0) {
     add_sentence("a service leaves out ", {expected.stories, expected.replacements, expected.pods, expected.proxies,

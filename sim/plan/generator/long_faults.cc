@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/plan/generator/settings.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/quorums.h"
 
 namespace bramah::sim {
 namespace {
@@ -52,7 +53,7 @@ Duration DrawLasting(const v1::Plan& plan, Dice& dice) {
   return 3 * kSecond + plan.knobs().founding_wait_ns() + dice.In(25, 40) * ElectionMinOf(plan);
 }
 
-// A bare majority and the clients have a calm. Each other replica is cut off in one direction or both, or has a slow disk.
+// A bare quorum and the clients have a calm. Each other replica is cut off in one direction or both, or has a slow disk.
 void SpareMajority(v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kFaultTimes, kCore);
   const uint32_t founders = FoundersOf(plan);
@@ -63,8 +64,9 @@ void SpareMajority(v1::Plan& plan) {
   const auto name = [&](uint32_t i) { return absl::StrCat("r", (first + i) % founders + 1); };
   v1::Fault& calm = Add(plan, v1::Fault::CALM, at, length);
   if (plan.clients() > 0) calm.add_core("c*");
-  for (uint32_t i = 0; i <= founders / 2; ++i) calm.add_core(name(i));
-  for (uint32_t i = founders / 2 + 1; i < founders; ++i) {
+  const uint32_t needed = founders - SpareFoundersOf(plan);
+  for (uint32_t i = 0; i < needed; ++i) calm.add_core(name(i));
+  for (uint32_t i = needed; i < founders; ++i) {
     const int64_t how = dice.In(0, 3);
     v1::Fault& fault = Add(plan, how == 0 ? v1::Fault::SLOW_DISK : v1::Fault::CUT, at, length);
     if (how == 0) {
@@ -188,11 +190,11 @@ void StrikeDisksInARow(const Settings& settings, v1::Plan& plan) {
   }
 }
 
-// A minority at most, those with rotten disks included: the others must go on without them.
+// No more than the cell can spare, those with rotten disks included: the others must go on without them.
 void TakeAway(const Settings& settings, v1::Plan& plan) {
   const uint32_t founders = FoundersOf(plan);
-  const uint32_t minority = (founders - 1) / 2;
-  const uint32_t most = minority - std::min(minority, settings.disks.rotten_replicas);
+  const uint32_t spare = SpareFoundersOf(plan);
+  const uint32_t most = spare - std::min(spare, settings.disks.rotten_replicas);
   Dice dice(plan.seed(), Stream::kFaultTimes, kAway);
   const int64_t first = dice.In(0, founders - 1);
   for (uint32_t i = 0; i < std::min(settings.processes.replicas_away, most); ++i) {

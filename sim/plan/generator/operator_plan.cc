@@ -8,6 +8,7 @@
 #include "core/wire/wire.pb.h"
 #include "sim/plan/generator/profile_parts.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/quorums.h"
 
 namespace bramah::sim {
 namespace {
@@ -38,6 +39,12 @@ constexpr uint32_t kLargeFileBytes = 48 << 10;
 Story DrawStory(Dice& dice) { return kStories.at(static_cast<size_t>(dice.In(0, kStories.size() - 1))); }
 
 bool IsMistake(Story story) { return story >= Story::kRollBack; }
+
+// The other stories change the members, or need a maintenance that does.
+bool SuitsFixedMembers(Story story, const v1::Plan& plan) {
+  const bool loses_replicas = story == Story::kAbsentFounder || story == Story::kRollBack || story == Story::kEmpty;
+  return story == Story::kUpgrade || (loses_replicas && SpareFoundersOf(plan) > 0);
+}
 
 // A story takes time, and would displace what some profiles are about.
 bool HasRoomForStory(const Settings& settings, const v1::Plan& plan) {
@@ -174,7 +181,10 @@ void AddLostDirectories(const Settings& settings, Author& author, v1::Plan& plan
   const bool roll_back = settings.admin.story == Story::kRollBack;
   const Time copied = author.During(1, 30);
   const Time at = author.During(50, 95);
-  for (const uint32_t id : author.Some(FoundersOf(plan))) {
+  std::vector<uint32_t> struck = author.Some(FoundersOf(plan));
+  // A restore would change the members, so a cell with quorums has to survive without one.
+  if (SetsQuorums(plan)) struck.resize(std::min<size_t>(struck.size(), SpareFoundersOf(plan)));
+  for (const uint32_t id : struck) {
     if (roll_back) author.Act(v1::Fault::COPY_DIRECTORY, id, copied + author.Restart());
     const v1::Fault& loss = author.Act(roll_back ? v1::Fault::ROLL_BACK : v1::Fault::EMPTY_DIRECTORY, id, at + author.Restart());
     const Time back = loss.at_ns() + loss.for_ns();
@@ -401,7 +411,7 @@ void OnPods(Dice& dice, Settings& settings, v1::Plan& plan) {
 
 void DrawOperator(Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kOperator, kStoryDraw);
-  plan.set_maintenance(true);
+  plan.set_maintenance(!SetsQuorums(plan));
   const Story story = DrawStory(dice);
   if (dice.Hit(300'000) && settings.admin.story == Story::kNone && HasRoomForStory(settings, plan)) settings.admin.story = story;
   if (settings.mixed && dice.Hit(220'000) && settings.admin.story == Story::kNone && HasRoomForStory(settings, plan)) {
@@ -419,6 +429,7 @@ void DrawOperator(Settings& settings, v1::Plan& plan) {
   if (plan.knobs().durability() != v1::Knobs::ALWAYS || too_few) settings.admin.story = Story::kNone;
   // A cell of one or two cannot be founded without one of them.
   if (settings.admin.story == Story::kAbsentFounder && plan.replicas() < 3) settings.admin.story = Story::kRestore;
+  if (SetsQuorums(plan) && !SuitsFixedMembers(settings.admin.story, plan)) settings.admin.story = Story::kNone;
   const Duration orders_every = dice.LogIn(kSecond / 2, 15 * kSecond);
   if (dice.Hit(400'000)) settings.admin.orders_every = orders_every;
   const Duration change_every = dice.LogIn(kSecond / 2, 8 * kSecond);
@@ -446,6 +457,7 @@ void DrawOperator(Settings& settings, v1::Plan& plan) {
   const bool loses_replica = settings.admin.story == Story::kAbsentFounder || settings.processes.replicas_away > 0;
   if (loses_replica && has_spare && settings.network.stranger_every == 0)
     settings.admin.spares = std::max(settings.admin.spares, 1U);
+  if (SetsQuorums(plan)) settings.admin.spares = 0;
   // A restored cell stays closed for the longest lease, which is a minute if leases adapt.
   if (settings.mixed && settings.admin.story == Story::kRestore && dice.Hit(700'000)) {
     plan.mutable_knobs()->clear_keepalive_spacing_ns();

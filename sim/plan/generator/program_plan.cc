@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/plan/generator/profile_parts.h"
 #include "sim/plan/generator/settings.h"
+#include "sim/plan/quorums.h"
 #include "sim/plan/timing.h"
 
 namespace bramah::sim {
@@ -22,6 +23,7 @@ CellFate FateOfCell(const v1::Plan& plan) {
                                  CellFate::kAddressesTaken, CellFate::kMoved,     CellFate::kRestored,
                                  CellFate::kRolledBack,     CellFate::kFaultsOnly};
   const CellFate fate = kFates.at(plan.seed() % kFates.size());
+  if (SetsQuorums(plan) && fate != CellFate::kAddressesTaken) return CellFate::kFaultsOnly;  // The others change members.
   const bool needs_three = fate == CellFate::kMembersReplaced || fate == CellFate::kRolledBack;
   const bool fits = plan.duration_ns() >= 20 * kSecond && (!needs_three || FoundersOf(plan) == kProgramFounders);
   return fits ? fate : CellFate::kFaultsOnly;

@@ -3,16 +3,45 @@
 #include <cstdint>
 
 #include "sim/plan/plan.h"
+#include "sim/plan/quorums.h"
 
 namespace bramah::sim {
+namespace {
+
+void CheckQuorumSize(uint32_t size, uint32_t voters, const char* field, Complaints& bad) {
+  bad.Need(size <= voters, field, size, " is not in 1..", voters, ", the number of voters; lower it, or add replicas");
+}
+
+// A size counts the voters of one configuration, and says nothing of how it meets the quorums of the next.
+void CheckFixedMembers(const v1::Plan& plan, Complaints& bad) {
+  const char* const knob = plan.knobs().election_quorum() != 0 ? "election_quorum" : "commit_quorum";
+  const auto refuse_if = [&](bool changes, const Field& field, const auto& cause) {
+    bad.Need(!changes, field, cause, " changes the members, but knobs.", knob, " needs fixed members; remove one of the two");
+  };
+  const auto refuse_change = [&](v1::Operation::Kind kind, const Field& field) {
+    if (kind == v1::Operation::CHANGE_MEMBERS || kind == v1::Operation::REPLACE) {
+      refuse_if(true, field, v1::Operation::Kind_Name(kind));
+    }
+  };
+  for (int i = 0; i < plan.workload_size(); ++i) refuse_change(plan.workload(i).kind(), Field("workload", i, ".kind"));
+  for (int i = 0; i < plan.operation_size(); ++i) refuse_change(plan.operation(i).kind(), Field("operation", i, ".kind"));
+  for (int i = 0; i < plan.fault_size(); ++i) {
+    const v1::Fault::Kind kind = plan.fault(i).kind();
+    const bool gives_other_members = kind == v1::Fault::RESTORE || kind == v1::Fault::WRONG_MEMBERS;
+    refuse_if(gives_other_members, Field("fault", i, ".kind"), v1::Fault::Kind_Name(kind));
+  }
+  refuse_if(plan.pods(), "pods", "a pod that rejoins");
+  refuse_if(plan.maintenance(), "maintenance", "the operator's maintenance");
+  refuse_if(FoundersOf(plan) < plan.replicas(), "founders", "a replica that joins later");
+}
+
+}  // namespace
 
 void CheckQuorums(const v1::Plan& plan, Complaints& bad) {
-  const uint32_t voters = FoundersOf(plan);
-  const auto check_size = [&](uint32_t size, const char* field) {
-    bad.Need(size <= voters, field, size, " is not in 1..", voters, ", the number of voters");
-  };
-  check_size(plan.knobs().election_quorum(), "knobs.election_quorum");
-  check_size(plan.knobs().commit_quorum(), "knobs.commit_quorum");
+  if (!SetsQuorums(plan)) return;
+  CheckQuorumSize(plan.knobs().election_quorum(), FoundersOf(plan), "knobs.election_quorum", bad);
+  CheckQuorumSize(plan.knobs().commit_quorum(), FoundersOf(plan), "knobs.commit_quorum", bad);
+  CheckFixedMembers(plan, bad);
 }
 
 }  // namespace bramah::sim
