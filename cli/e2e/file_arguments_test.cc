@@ -75,6 +75,7 @@ std::map<std::string, FileArgument> FileArguments() {
       {"sim compare --out", {kDirectory, "sim compare --seeds 0..1 --duration 1s --vary no_turns=0,1 --out x", "empty"}},
       {"sim compare --csv", {kWrites, "sim compare ../results ../results --csv x", ""}},
       {"sim compare --html", {kWrites, "sim compare ../results ../results --html x", ""}},
+      {"sim compare --svg", {kDirectory, "sim compare ../results ../results --svg x", "empty"}},
       {"sim report DIR", {kDirectory, "sim report x", "results"}},
       {"sim report --against", {kDirectory, "sim report ../results --against x", "results"}},
       {"lock --token", {kKeepsToken, "lock /ls/local/l --token x -- true", "token"}},
