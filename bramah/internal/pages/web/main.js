@@ -12,7 +12,9 @@ function unpack() {
   const text = atob((document.querySelector("#data") || el("p")).textContent || "");
   const bytes = new Uint8Array(text.length);
   for (let i = 0; i < text.length; ++i) bytes[i] = text.charCodeAt(i);
-  return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate"))).json();
+  // A Blob is read through another process. The page would then often be empty at its load event, when tools print or dump it.
+  const packed = /** @type {ReadableStream<Uint8Array>} */ (new Response(bytes).body);
+  return new Response(packed.pipeThrough(new DecompressionStream("deflate"))).json();
 }
 
 /** @param {PageData} data */
