@@ -6,6 +6,7 @@
 #include "core/base/time_text.h"
 #include "sim/base/short_text.h"
 #include "sim/base/timeline_phrases.h"
+#include "sim/plan/plan.h"
 #include "sim/plan/trigger_names.h"
 #include "sim/trace/event_text.h"
 
@@ -72,8 +73,16 @@ std::string OperationText(v1::Operation operation) {
 
 // "2 clients begin SET every 0.2s on average"
 std::string WorkloadText(const v1::Workload& workload) {
-  return absl::StrCat(workload.clients(), workload.clients() == 1 ? " client begins " : " clients begin ",
-                      v1::Operation::Kind_Name(workload.kind()), " every ", TimeText(workload.every_ns()), " on average");
+  std::string text = absl::StrCat(workload.clients(), workload.clients() == 1 ? " client begins " : " clients begin ",
+                                  v1::Operation::Kind_Name(workload.kind()));
+  if (workload.in_flight() > 0) {
+    absl::StrAppend(&text, " whenever fewer than ", workload.in_flight(), " are under way");
+  } else {
+    absl::StrAppend(&text, " every ", TimeText(MeanDistanceOf(workload)), " on average");
+  }
+  if (workload.since_ns() > 0) absl::StrAppend(&text, ", from ", TimeText(workload.since_ns()));
+  if (workload.until_ns() > 0) absl::StrAppend(&text, ", until ", TimeText(workload.until_ns()));
+  return text;
 }
 
 }  // namespace
