@@ -434,7 +434,8 @@ std::vector<MessageInFlight> World::MessagesInFlight() const {
     for (const Happening& what : host->backlog) add(0, what, MessageInFlight::kAtReceiver);
     for (const Happening& what : host->cpu.queue.Waiting()) add(0, what, MessageInFlight::kAtReceiver);
     const auto add_unsent = [&](const Held& send, MessageInFlight::Place place) {
-      messages.push_back({send.message, host->id, connections_.at(send.end.other()).process, place, 0, frames_.bytes(send.frame)});
+      const ProcessId to = connections_.at(send.end.other()).process;
+      messages.push_back({send.message, host->id, to, place, 0, frames_.bytes(send.frame)});
     };
     for (const Held& held : host->held) add_unsent(held, MessageInFlight::kWaitsForDisk);
     for (const Output& output : host->cpu.outputs) {

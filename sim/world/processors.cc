@@ -1,5 +1,5 @@
-// Processors that take time. A node computes a step at its beginning. Its messages, closes and disk batches leave when its time is
-// spent, and the next turn begins then.
+// Processors that take time. A node computes a step at its beginning. Its messages, closes and disk batches leave when its time
+// is spent, and the next turn begins then.
 #include <algorithm>
 #include <list>
 

@@ -43,7 +43,8 @@ TEST(FiguresTest, AddUpFromTheLinesOfACampaignInAnyOrder) {
 
   const std::string text = FiguresOfLines({plain, excused});
   EXPECT_EQ(text, FiguresOfLines({excused, plain}));
-  EXPECT_THAT(text, testing::StartsWith("availability: longest outage 2s (seed 4), slowest call 5s (seed 9), 6 elections (whole run)\n"
+  EXPECT_THAT(text, testing::StartsWith("availability: longest outage 2s (seed 4), slowest call 5s (seed 9), 6 elections"
+                                        " (whole run)\n"
                                         "cases: 42 judged by 2 checkers, 5 not judged\n"
                                         "ignored: lock.fifo\nweakened: LOSE_DISK in 1 seed\n"
                                         "excused: late_sync: 2 grants for 3.0 s, 7 uses in 1 seed\n"));

@@ -181,7 +181,7 @@ TEST_F(ExperimentTest, RatesEndWithTheDurationButAnOutageHasItsWholeLength) {
   const auto messages = static_cast<double>(Count("messages.AppendRequest"));
   ASSERT_EQ(Run("knobs { election_min: 900ms heartbeat: 50ms } fault { kind: CRASH_PROCESS process: 'r1' at: 29900ms }"), "ok");
   EXPECT_NEAR(static_cast<double>(Count("messages.AppendRequest")) / messages, 1, 0.05);
-  EXPECT_EQ(Count("measured_ns"), 30'000'000'000U);
+  EXPECT_EQ(Count("measured_until_ns"), 30'000'000'000U);
   EXPECT_NEAR(static_cast<double>(Count("masterless_ns")), 0.1e9, 0.01e9);
   EXPECT_GT(result_.measures.times["outage"].max, 800'000'000U);
 }

@@ -53,7 +53,7 @@ class WrittenPlanTest : public testing::Test {
 
 TEST_F(WrittenPlanTest, WithoutFaultsThereIsNoOutageAndNoCaveat) {
   EXPECT_EQ(Run(""), "ok");
-  EXPECT_THAT(summary_, testing::MatchesRegex("availability: longest outage 0s, slowest call [0-9.]+s, 1 election\n"
+  EXPECT_THAT(summary_, testing::MatchesRegex("availability: longest outage 0s, slowest call [0-9.]+s, 1 election .whole run.\n"
                                               "cases: [0-9]+ judged by [0-9]+ checkers, 0 not judged\n"));
   EXPECT_EQ(RunText("duration: 5s replicas: 1 expect { outage_max: 1ns }"), "ok");
 }
