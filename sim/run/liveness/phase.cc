@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/base/short_text.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/regions.h"
 #include "sim/run/liveness/deadlines.h"
 
 namespace bramah::sim {
@@ -251,8 +252,14 @@ bool LivenessPhase::Maintain() {
     const std::optional<v1::Command> order = maintenance.Next();
     if (!order.has_value()) return Settle([&maintenance] { return maintenance.FindSwitchedOff(); });
     if (!Carry(*order, client)) return !reporter_->failed();
+    if (order->kind() == v1::HAND_OVER && !AwaitFarMembers()) return false;
   }
   return true;
+}
+
+bool LivenessPhase::AwaitFarMembers() {
+  const Duration round_trip = 2 * LongestLinkDelay(plan_);
+  return round_trip == 0 || (advance_(world_.now() + round_trip) && Settle());
 }
 
 bool LivenessPhase::Carry(const v1::Command& order, ProcessId client) {

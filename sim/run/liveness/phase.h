@@ -78,6 +78,8 @@ class LivenessPhase : public Observer {
   bool StayQuiet();
   void SkipMaintenance(const std::string& why);
   bool Maintain();
+  // Until a new master has heard from the members in other regions. Before that it rightly refuses to remove a member.
+  bool AwaitFarMembers();
   bool Carry(const v1::Command& order, ProcessId client);
 
   const v1::Plan& plan_;
