@@ -151,17 +151,19 @@ TEST_F(ExperimentTest, DropStopsOneKindInOneDirectionUntilItEnds) {
     EXPECT_EQ(Run(load + "from: ['r*', 'c*'] to: ['r*', 'c*'] message: '" + kind + "' }"), "ok") << kind;
 }
 
-TEST_F(ExperimentTest, MessageCountsEqualThoseOfTheTraceUpToTheDuration) {
+TEST_F(ExperimentTest, MessageCountsEqualThoseOfTheTraceInTheMeasuredPeriod) {
   std::map<std::string, uint64_t> traced;
   sim::RunOptions options;
   options.trace = [&traced](const std::string& line) {
     const nlohmann::json step = nlohmann::json::parse(line);
-    if (step.value("at_ns", kNever) > 30 * kSecond) return;
+    const Time at = step.value("at_ns", kNever);
+    if (at < 4 * kSecond || at > 30 * kSecond) return;
     for (const nlohmann::json& effect : step["effects"]) {
       if (effect["effect"] == "send") ++traced["messages." + effect["message"].get<std::string>()];
     }
   };
-  ASSERT_EQ(Run("fault { kind: CRASH_MACHINE process: 'r1' at: 5s for: 3s between_effects: true }", options), "ok");
+  ASSERT_EQ(Run("measure { since: 4s } fault { kind: CRASH_MACHINE process: 'r1' at: 5s for: 3s between_effects: true }", options),
+            "ok");
   std::erase_if(result_.measures.counts, [](const auto& count) { return !count.first.starts_with("messages."); });
   EXPECT_EQ(result_.measures.counts, traced);
   EXPECT_GT(traced.size(), 5U);
