@@ -168,6 +168,9 @@ void RemarkBook::Unknown(const Asked& asked, const About& about) {
   Remark remark = asked.remark;
   const bool acquires = remark.kind == v1::ACQUIRE;
   if (!acquires && remark.kind != v1::SET_ACL) return;
+  // The library gives a revoked hold back when it cancels an Acquire of that handle, so a later Release may end nothing.
+  Handle* const handle = acquires ? handles_.Find(remark.client, remark.lock.handle) : nullptr;
+  if (handle != nullptr) handle->released = true;
   remark.call = about.call;
   remark.maybe = true;
   remark.answered = UINT64_MAX;

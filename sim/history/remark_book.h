@@ -51,7 +51,7 @@ class RemarkBook {
   struct Handle {
     uint32_t permits = 0;      // of the lock
     LockRemark hold;           // the last that it was told of
-    bool released = true;      // a Release was called since
+    bool released = true;      // a Release was called since, or the library may have given the hold back
     uint32_t under_way = 0;    // Acquires that were not answered, or so that their outcome is unknown
     uint64_t asked = 0;        // when the first of them was called
     std::string tied;          // sequencer

@@ -392,38 +392,77 @@ TEST(RemarkJudgeTest, JudgesLongHistories) {
   EXPECT_EQ(JudgePath("/a", operations, {}, kSearchSteps, remarks).kind, HistoryVerdict::kBad);
 }
 
-// ------------------------------------------------------------------------------------------------------- clocks that lie
+// ------------------------------------------------------------------------------------------------- what the library does
 
-// A client that holds a lock, in its belief and by its library, and another one that gets it.
-HistoryVerdict::Kind JudgeALockGivenAgain(bool reads_count) {
-  History history(reads_count);
-  uint64_t calls = 0;
-  const auto call = [&](uint32_t client, v1::CommandKind kind, uint64_t lock) {
+// Two clients that have opened one lock, and call one after the other.
+class LockUsers {
+ public:
+  explicit LockUsers(bool reads_count) : history_(reads_count) {
+    for (const uint32_t client : {1, 2}) {
+      v1::Outcome opened = OfTheCell();
+      opened.set_content_generation(1);
+      opened.set_created(client == 1);
+      Call(client, v1::OPEN, opened);
+    }
+  }
+
+  static v1::Outcome OfTheCell() {
+    v1::Outcome outcome;
+    outcome.set_instance(kInstance);
+    return outcome;
+  }
+
+  void Acquire(uint32_t client, uint64_t generation) {
+    v1::Outcome granted;
+    granted.set_lock_generation(generation);
+    granted.set_lock_mode(v1::EXCLUSIVE);
+    Call(client, v1::ACQUIRE, granted);
+  }
+
+  void Call(uint32_t client, v1::CommandKind kind, v1::Outcome outcome) {
     v1::Command command;
     command.set_kind(kind);
     command.set_open_flags(kind == v1::OPEN ? v1::OPEN_MAY_CREATE : 0);
     if (kind != v1::OPEN) command.set_handle(1);
     if (kind == v1::ACQUIRE) command.set_mode(v1::EXCLUSIVE);
-    v1::Outcome outcome;
     outcome.set_handle(1);
-    outcome.set_seq(++calls);
-    outcome.set_lock_generation(lock);
-    if (lock != 0) outcome.set_lock_mode(v1::EXCLUSIVE);
+    outcome.set_seq(++calls_);
     outcome.set_permits(1);
-    outcome.set_instance(kind == v1::OPEN ? kInstance : 0);
-    outcome.set_content_generation(kind == v1::OPEN ? 1 : 0);
-    outcome.set_created(calls == 1);
-    history.Called(client, CallId(calls), command, "/l");
-    EXPECT_FALSE(history.Answered(client, CallId(calls), outcome).has_value());
-  };
-  call(1, v1::OPEN, 0);
-  call(2, v1::OPEN, 0);
-  call(1, v1::ACQUIRE, 9);
-  call(1, v1::RELEASE, 0);
-  call(2, v1::ACQUIRE, 12);
-  call(1, v1::ACQUIRE, 9);
-  history.Close();
-  return JudgeHistory(history).kind;
+    history_.Called(client, CallId(calls_), command, "/l");
+    EXPECT_FALSE(history_.Answered(client, CallId(calls_), outcome).has_value());
+  }
+
+  HistoryVerdict::Kind Judge() {
+    history_.Close();
+    return JudgeHistory(history_).kind;
+  }
+
+ private:
+  History history_;
+  uint64_t calls_ = 0;
+};
+
+TEST(LockHistory, ALockMayPassOnBeforeItsReleaseOnlyAfterACancelledAcquireOfItsHandle) {
+  for (const bool is_cancelled : {false, true}) {
+    LockUsers users(/*reads_count=*/true);
+    users.Acquire(1, 9);
+    v1::Outcome cancelled;
+    cancelled.set_code(v1::CANCELLED);
+    if (is_cancelled) users.Call(1, v1::ACQUIRE, cancelled);
+    users.Acquire(2, 12);
+    users.Call(1, v1::RELEASE, LockUsers::OfTheCell());
+    EXPECT_EQ(users.Judge(), is_cancelled ? HistoryVerdict::kOk : HistoryVerdict::kBad);
+  }
+}
+
+// A client that holds a lock, in its belief and by its library, and another one that gets it.
+HistoryVerdict::Kind JudgeALockGivenAgain(bool reads_count) {
+  LockUsers users(reads_count);
+  users.Acquire(1, 9);
+  users.Call(1, v1::RELEASE, {});
+  users.Acquire(2, 12);
+  users.Acquire(1, 9);
+  return users.Judge();
 }
 
 TEST(LyingHistory, ALockMayBeGivenAgainTooLateOnlyIfReadsDoNotCount) {
