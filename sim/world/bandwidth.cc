@@ -10,6 +10,8 @@ namespace {
 
 // The most bytes that wait on one connection, as in net_real::Limits::unread.
 constexpr uint64_t kQueuedBytesMax = 8 << 20;
+// A close waits for so many bytes of its connection, which the kernel would have taken. A longer backlog is discarded.
+constexpr uint64_t kSocketBufferBytes = 64 << 10;
 
 // REQUIRES: `bytes_per_second` is not 0.
 Duration TransferTime(uint64_t bytes, uint64_t bytes_per_second) {
@@ -17,45 +19,97 @@ Duration TransferTime(uint64_t bytes, uint64_t bytes_per_second) {
   return static_cast<Duration>(std::min<unsigned __int128>(time, kTimeMax));
 }
 
+// Queues the close `down` behind the bytes of its connection, if there are a few. Returns whether it did.
+bool QueueClose(InterfaceQueue& queue, const Happening& down) {
+  const uint64_t waiting = queue.BytesOf(down.a);
+  if (waiting == 0 || waiting > kSocketBufferBytes) return false;
+  queue.Push({.arrival = down});
+  return true;
+}
+
 }  // namespace
 
-// The bytes pass the connection and the interface at the same time, so the slower of the two decides.
-void World::AwaitBandwidth(Host& host, ConnectionEnd end, size_t bytes, Fate& fate) {
+void World::AwaitConnection(ConnectionEnd end, size_t bytes, Fate& fate) {
   Connection::End& from = connections_.at(end);
-  Time sent = now_;
   if (const uint64_t rate = plan_.network().bytes_per_second(); rate > 0) {
     fate.breaks = fate.breaks || from.sent_until - now_ > TransferTime(kQueuedBytesMax, rate);
     from.sent_until = std::max(from.sent_until, now_) + TransferTime(bytes, rate);
-    sent = from.sent_until;
+    fate.delay += from.sent_until - now_;
   }
-  if (const uint64_t rate = plan_.network().interface_bytes_per_second(); rate > 0) {
-    // The queue has room for a full connection to each replica.
-    Time& sent_until = host.interface.sent_until;
-    fate.breaks = fate.breaks || sent_until - now_ > TransferTime(kQueuedBytesMax * replicas_, rate);
-    if (!fate.breaks) sent_until = std::max(sent_until, now_) + TransferTime(bytes, rate);
-    sent = std::max(sent, sent_until);
-  }
-  fate.delay += sent - now_;
   fate.second_delay += fate.delay;
   if (fate.late) return;
   from.arrives_at = std::max(from.arrives_at, now_ + fate.delay);
   fate.delay = from.arrives_at - now_;
 }
 
-// An idle interface has received the message while it was being sent, so only other messages delay it.
-void World::OnAtInterface(Happening what) {
-  Time& received_until = hosts_[what.process]->interface.received_until;
-  const Duration transfer = TransferTime(frames_.size(what.b), plan_.network().interface_bytes_per_second());
-  received_until = std::max(now_, received_until + transfer);
-  what.kind = Happening::kFrame;
-  Schedule(received_until, what);
+// ----------------------------------------------------------------------------------------------------------------- interfaces
+
+void World::AwaitInterface(Host& host, Interface::Direction direction, const Happening& arrival) {
+  InterfaceQueue& queue = host.interface.queues[direction];
+  if (queue.BytesOf(arrival.a) > kQueuedBytesMax) {
+    frames_.Release(arrival.b);
+    Notify(&Observer::Fared, arrival.message, MessageFate::kConnectionBroke);
+    for (const uint8_t side : {0, 1}) TellDown({arrival.a, side}, now_, CloseReason::kPeerClosed);
+    return;
+  }
+  const bool was_idle = queue.empty();
+  InterfaceQueue::Packet packet{.arrival = arrival, .bytes = frames_.size(arrival.b)};
+  packet.arrival.kind = Happening::kFrame;
+  queue.Push(packet);
+  if (was_idle) ServeInterface(host, direction);
+}
+
+// The bytes of a connection that is gone take no time. Otherwise a client that gives up a slow connection and repeats its calls
+// on the next would only lengthen the queue.
+void World::ServeInterface(Host& host, Interface::Direction direction) {
+  InterfaceQueue& queue = host.interface.queues[direction];
+  const auto is_abandoned = [&](const Happening& arrival) {
+    const ConnectionEnd receiver{arrival.a, arrival.small};
+    const ConnectionEnd own = direction == Interface::kIn ? receiver : receiver.other();
+    return connections_.at(own).state == Connection::kGone && !queue.EndsWithClose(arrival.a);
+  };
+  while (!queue.empty() && is_abandoned(queue.front().arrival)) {
+    const Happening arrival = queue.Pop().arrival;
+    if (direction == Interface::kIn) {
+      Schedule(now_, arrival);  // Its receiver answers with a reset.
+    } else {
+      frames_.Release(arrival.b);
+      Notify(&Observer::Fared, arrival.message, MessageFate::kConnectionBroke);
+    }
+  }
+  if (queue.empty()) return;
+  // An idle interface has received a message while it was being sent, so only other messages delay it.
+  const Time begins = direction == Interface::kIn ? host.interface.received_at : now_;
+  const Time done = begins + TransferTime(queue.front().bytes, plan_.network().interface_bytes_per_second());
+  Schedule(std::max(now_, done), {.kind = Happening::kInterfaceDone, .small = direction, .process = host.id});
+}
+
+void World::OnInterfaceDone(Host& host, Interface::Direction direction) {
+  const Happening arrival = host.interface.queues[direction].Pop().arrival;
+  if (direction == Interface::kIn) host.interface.received_at = now_;
+  ServeInterface(host, direction);
+  if (direction == Interface::kIn) return arrival.kind == Happening::kDown ? OnDown(arrival) : OnFrame(arrival);
+  const ConnectionEnd sender = ConnectionEnd{arrival.a, arrival.small}.other();
+  if (arrival.kind == Happening::kDown) return Reset(sender);
+  Transmit(sender, arrival);
+}
+
+void World::SendClose(Host& host, ConnectionEnd end) {
+  const Happening down{.kind = Happening::kDown, .small = end.other().side, .a = end.connection};
+  if (!QueueClose(host.interface.queues[Interface::kOut], down)) Reset(end);
+}
+
+void World::ReceiveClose(const Happening& down) {
+  if (!QueueClose(hosts_[down.process]->interface.queues[Interface::kIn], down)) OnDown(down);
 }
 
 bool World::IsCongested(ProcessId process) const {
-  const Interface& interface = hosts_[process]->interface;
-  const Time busy_until = std::max(interface.sent_until, interface.received_until);
-  return busy_until > now_ && busy_until - now_ > ElectionMinOf(plan_) / 20;
+  const auto& [out, in] = hosts_[process]->interface.queues;
+  const uint64_t bytes = std::max(out.bytes(), in.bytes());
+  return bytes > 0 && TransferTime(bytes, plan_.network().interface_bytes_per_second()) > ElectionMinOf(plan_) / 20;
 }
+
+// ---------------------------------------------------------------------------------------------------------------------- disks
 
 // While both lanes transfer bytes, each gets half of the bandwidth. The one that finishes first thus delays the other by its own
 // length, and is delayed by as much.

@@ -71,13 +71,51 @@ TEST_F(BandwidthTest, ConnectionsShareTheInterfaceInEachDirectionButNotTheirOwnL
   EXPECT_EQ(Arrivals(interface, {0, 2}), (std::vector<Duration>{11, 21})) << "r2 receives both";
 }
 
-TEST_F(BandwidthTest, TheSlowerOfConnectionAndInterfaceDecides) {
-  v1::Network limits;
-  limits.set_interface_bytes_per_second(kMegabytePerSecond);
-  limits.set_bytes_per_second(kMegabytePerSecond / 4);
-  EXPECT_EQ(Arrivals(limits, {1}), (std::vector<Duration>{41, 41}));
-  limits.set_bytes_per_second(kMegabytePerSecond * 4);
-  EXPECT_EQ(Arrivals(limits, {1}), (std::vector<Duration>{11, 21}));
+// r1 has two connections to r2. It sends `count` frames of 10 kB on the first, perhaps closes that, and pings on the second.
+StepFunction BacklogAndPing(int count, bool closes) {
+  return [=](ProcessId process, Time now, const Input& input, Effects& out) {
+    constexpr ConnId kSecondConnection(3);
+    if (process != 0) return;
+    if (std::holds_alternative<Boot>(input)) {
+      out.Connect(kSecondConnection, "r2");
+      out.Arm(TimerId::kHeartbeat, now + 100 * kMillisecond);
+    }
+    if (!std::holds_alternative<TimerFired>(input)) return;
+    for (int i = 0; i < count; ++i) out.Send<v1::Hello>(kDialled).set_principal(std::string(10'000, 'x'));
+    if (closes) out.Close(kDialled, CloseReason::kStalled);
+    Ping(kSecondConnection, 1, out);
+  };
+}
+
+v1::Plan TwoReplicasWithInterfaces() {
+  v1::Plan plan = TwoReplicas();
+  plan.mutable_network()->set_interface_bytes_per_second(kMegabytePerSecond);
+  return plan;
+}
+
+TEST_F(BandwidthTest, ConnectionsTakeTurnsAtAnInterface) {
+  const v1::Plan plan = TwoReplicasWithInterfaces();
+  Run(plan, BacklogAndPing(20, /*closes=*/false));
+  EXPECT_EQ(diary_.When("p1 ping 1") / kMillisecond, 111);
+  EXPECT_EQ(diary_.Count("p1 ping 0"), 20);
+}
+
+TEST_F(BandwidthTest, ACloseFollowsAShortBacklogAndDiscardsALongOne) {
+  const v1::Plan plan = TwoReplicasWithInterfaces();
+  Run(plan, BacklogAndPing(3, /*closes=*/true));
+  EXPECT_EQ(diary_.Count("p1 ping 0"), 3);
+  EXPECT_EQ(diary_.When("p1 down") / kMillisecond, 131);
+  Run(plan, BacklogAndPing(20, /*closes=*/true), 115 * kMillisecond);
+  EXPECT_EQ(diary_.When("p1 down"), 101 * kMillisecond);
+  EXPECT_TRUE(world_->MessagesInFlight().empty());
+}
+
+TEST_F(BandwidthTest, AConnectionBreaksWhenTooMuchWaitsAtTheInterface) {
+  const v1::Plan plan = TwoReplicasWithInterfaces();
+  Run(plan, BacklogAndPing(800, /*closes=*/false));
+  EXPECT_EQ(diary_.Count("p0 down"), 0);
+  Run(plan, BacklogAndPing(900, /*closes=*/false));
+  EXPECT_EQ(diary_.When("p0 down"), 100 * kMillisecond);
 }
 
 TEST_F(BandwidthTest, AProcessIsOverloadedOnlyWhileItsInterfaceHasABacklog) {

@@ -37,7 +37,8 @@ struct Happening {
     kClockLook,  // the driver compares the clock of the process with real time
     kTurn,       // a: its number; the processor is free for the next inputs that wait for it
     kSpent,      // the time of a step is spent, so its effects leave
-    kAtInterface,  // as kFrame, which follows when the receiver's interface has taken the bytes
+    kAtInterface,    // as kFrame, which follows when the receiver's interface has taken the bytes
+    kInterfaceDone,  // small: direction; the interface has finished a packet
     kRound,      // a: number of the client's operation, which is a loop
   };
   Kind kind = kTimer;

@@ -322,7 +322,7 @@ void World::OnClose(Host& host, ConnId conn) {
   Detach(host, conn);
   connections_.at(end).state = Connection::kGone;
   if (IsWorking(host)) return AwaitProcessor(host, {.kind = Output::kClose, .send = {.end = end}});
-  Reset(end);
+  SendClose(host, end);
 }
 
 // `silent` is gone; its other end hears of that, if the path is open. Losing the last messages to that news is a fault.
@@ -333,7 +333,7 @@ void World::Reset(ConnectionEnd silent) {
   if (MeetsCut(from, other.process)) return;
   Time arrives = now_ + links_.Delay(from, other.process, PacketKey(silent, 2));
   if (lifted_) arrives = std::max(arrives, connections_.at(silent).flushed_at);
-  if (plan_.network().interface_bytes_per_second() > 0) arrives = std::max(arrives, connections_.at(silent).arrives_at);
+  if (HasInterfaces()) arrives = std::max(arrives, connections_.at(silent).arrives_at);
   TellDown(silent.other(), std::max(arrives, connections_.at(silent).stream_until), CloseReason::kPeerClosed);
 }
 
@@ -388,32 +388,39 @@ void World::KeepOrder(ConnectionEnd from, bool cut, Fate& fate) {
 
 // Takes over the reference to `frame`.
 void World::Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& claim, MessageId message) {
-  const uint64_t hash = frames_.hash(frame);
   if (host.actor == nullptr) Notify(&Observer::MessageLeft, host.id, claim);
   Notify(&Observer::Fared, message, MessageFate::kLeft);
+  const Happening arrival{.kind = Happening::kFrame,
+                          .small = static_cast<uint8_t>(1 - end.side),
+                          .process = connections_.at(end.other()).process,
+                          .a = end.connection,
+                          .b = frame,
+                          .message = message};
+  if (HasInterfaces()) return AwaitInterface(host, Interface::kOut, arrival);
+  Transmit(end, arrival);
+}
+
+// Puts a message on its link.
+void World::Transmit(ConnectionEnd end, Happening arrival) {
+  const FrameId frame = arrival.b;
+  const ProcessId from = connections_.at(end).process;
   const Connection::End& to = connections_.at(end.other());
-  Fate fate = links_.Next(host.id, to.process, hash);
-  if (fate.held) TakeEffect(v1::Fault::HOLD, {host.id, to.process});
-  const bool has_interface = plan_.network().interface_bytes_per_second() > 0;
-  if (has_interface || plan_.network().bytes_per_second() > 0) AwaitBandwidth(host, end, frames_.size(frame), fate);
+  Fate fate = links_.Next(from, to.process, frames_.hash(frame));
+  if (fate.held) TakeEffect(v1::Fault::HOLD, {from, to.process});
+  if (HasInterfaces() || plan_.network().bytes_per_second() > 0) AwaitConnection(end, frames_.size(frame), fate);
   const MessageKind kind = frames_.kind(frame);
-  const bool cut = MeetsCut(host.id, to.process) || links_.Stops(host.id, to.process, kind);
-  if (cut && !links_.IsCut(host.id, to.process)) TakeEffect(v1::Fault::DROP, {host.id, to.process, static_cast<int>(kind)});
+  const bool cut = MeetsCut(from, to.process) || links_.Stops(from, to.process, kind);
+  if (cut && !links_.IsCut(from, to.process)) TakeEffect(v1::Fault::DROP, {from, to.process, static_cast<int>(kind)});
   if (kind == MessageKind::kZkSegment || kind == MessageKind::kRelay) KeepOrder(end, cut, fate);
   if (fate.lost || fate.breaks || cut) {
     frames_.Release(frame);
     const MessageFate dropped = cut ? MessageFate::kCut : MessageFate::kLost;
-    Notify(&Observer::Fared, message, fate.breaks ? MessageFate::kConnectionBroke : dropped);
+    Notify(&Observer::Fared, arrival.message, fate.breaks ? MessageFate::kConnectionBroke : dropped);
     if (!fate.breaks) return;
     TellDown(end.other(), now_ + fate.delay, CloseReason::kPeerClosed);
-    return TellDown(end, now_ + links_.Delay(to.process, host.id, PacketKey(end, 3)), CloseReason::kPeerClosed);
+    return TellDown(end, now_ + links_.Delay(to.process, from, PacketKey(end, 3)), CloseReason::kPeerClosed);
   }
-  const Happening arrival{.kind = has_interface ? Happening::kAtInterface : Happening::kFrame,
-                          .small = static_cast<uint8_t>(1 - end.side),
-                          .process = to.process,
-                          .a = end.connection,
-                          .b = frame,
-                          .message = message};
+  if (HasInterfaces()) arrival.kind = Happening::kAtInterface;
   const Time arrives = std::max(to.usable_at, now_ + fate.delay);
   Schedule(arrives, arrival);
   if (lifted_) connections_.at(end).flushed_at = std::max(connections_.at(end).flushed_at, arrives);
@@ -433,6 +440,9 @@ std::vector<MessageInFlight> World::MessagesInFlight() const {
   for (const auto& host : hosts_) {
     for (const Happening& what : host->backlog) add(0, what, MessageInFlight::kAtReceiver);
     for (const Happening& what : host->cpu.queue.Waiting()) add(0, what, MessageInFlight::kAtReceiver);
+    for (const InterfaceQueue& queue : host->interface.queues) {
+      for (const Happening& what : queue.Waiting()) add(0, what, MessageInFlight::kWaitsForInterface);
+    }
     const auto add_unsent = [&](const Held& send, MessageInFlight::Place place) {
       const ProcessId to = connections_.at(send.end.other()).process;
       messages.push_back({send.message, host->id, to, place, 0, frames_.bytes(send.frame)});

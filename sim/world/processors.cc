@@ -73,7 +73,7 @@ void World::ReleaseOutputs(Host& host, Time until) {
     outputs.pop_front();
     switch (output.kind) {
       case Output::kSend: LeaveOrHold(host, output.send); break;
-      case Output::kClose: Reset(output.send.end); break;
+      case Output::kClose: SendClose(host, output.send.end); break;
       case Output::kBatch: BeginBatch(host, output.lane); break;
     }
   }

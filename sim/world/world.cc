@@ -142,11 +142,13 @@ void World::Dispatch(const Happening& what) {
     case Happening::kUp:
       return OnUp(what);
     case Happening::kDown:
-      return OnDown(what);
+      return ReceiveClose(what);
     case Happening::kFrame:
       return OnFrame(what);
     case Happening::kAtInterface:
-      return OnAtInterface(what);
+      return AwaitInterface(*hosts_[what.process], Interface::kIn, what);
+    case Happening::kInterfaceDone:
+      return OnInterfaceDone(*hosts_[what.process], static_cast<Interface::Direction>(what.small));
     case Happening::kRequest:
       return OnRequest(what);
     default:

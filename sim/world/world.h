@@ -36,6 +36,7 @@
 #include "sim/world/event_queue.h"
 #include "sim/world/frames.h"
 #include "sim/world/garbler.h"
+#include "sim/world/interface_queue.h"
 #include "sim/world/links.h"
 #include "sim/world/observer.h"
 #include "sim/world/pending_faults.h"
@@ -79,7 +80,7 @@ using WhyNotOperate = std::function<std::string_view(const v1::Fault&, ProcessId
 std::vector<LocalClock> MakeClocks(const v1::Plan& plan);
 
 struct MessageInFlight {
-  enum Place : uint8_t { kWaitsForDisk, kInNetwork, kAtReceiver, kWaitsForProcessor };
+  enum Place : uint8_t { kWaitsForDisk, kInNetwork, kAtReceiver, kWaitsForProcessor, kWaitsForInterface };
 
   MessageId id = 0;
   ProcessId from = 0;
@@ -259,10 +260,11 @@ class World {
 
     bool takes_time() const { return planned || slow > 0 || !queue.empty(); }
   };
-  // With limited bandwidth: when the network interface has finished what it has so far.
+  // A network interface of limited bandwidth.
   struct Interface {
-    Time sent_until = 0;
-    Time received_until = 0;
+    enum Direction : uint8_t { kOut, kIn };
+    std::array<InterfaceQueue, 2> queues;  // by direction
+    Time received_at = 0;                  // the latest packet
   };
   // An operation that begins again whenever it has ended.
   struct Loop {
@@ -390,9 +392,17 @@ class World {
   void OnRoundEnded(const Host& host, uint32_t number);
 
   // ---- bandwidth.cc
-  // Queues a message that leaves at `end`, and adds its wait to `fate`. REQUIRES: the network has a limit.
-  void AwaitBandwidth(Host& host, ConnectionEnd end, size_t bytes, Fate& fate);
-  void OnAtInterface(Happening what);
+  bool HasInterfaces() const { return plan_.network().interface_bytes_per_second() > 0; }
+  // Adds to `fate` how long a message from `end` waits for its connection, and keeps its order.
+  // REQUIRES: the network has a limit.
+  void AwaitConnection(ConnectionEnd end, size_t bytes, Fate& fate);
+  // Queues the message that causes `arrival` at the interface of `host`. These three require HasInterfaces().
+  void AwaitInterface(Host& host, Interface::Direction direction, const Happening& arrival);
+  void ServeInterface(Host& host, Interface::Direction direction);
+  void OnInterfaceDone(Host& host, Interface::Direction direction);
+  // A close follows the few bytes of its connection that may still wait at the sender's and at the receiver's interface.
+  void SendClose(Host& host, ConnectionEnd end);
+  void ReceiveClose(const Happening& down);
   // Returns how long the bytes of the batch that begins on `lane` take. REQUIRES: the disk has a limit.
   Duration ShareDiskBandwidth(Host& host, Lane lane);
 
@@ -451,6 +461,7 @@ class World {
   void OnDown(const Happening& what);
   void OnFrame(const Happening& what);
   void Leave(Host& host, ConnectionEnd end, FrameId frame, const Claim& claim, MessageId message);
+  void Transmit(ConnectionEnd end, Happening arrival);
   void KeepOrder(ConnectionEnd from, bool cut, Fate& fate);
   void TellDown(ConnectionEnd end, Time at, CloseReason why);
   void Reset(ConnectionEnd silent);
