@@ -31,6 +31,7 @@ void Availability::AddTo(Measures& measures, Time now) const {
                           {"measured_ns", static_cast<uint64_t>(until - since)},
                           {"masterless_ns", static_cast<uint64_t>(measured.masterless)},
                           {"calls_succeeded", measured.calls_succeeded},
+                          {"calls_failed", measured.calls_failed},
                           {"elections", measured.elections},
                           {"sessions_lost", measured.sessions_lost},
                           {"locks_lost", measured.locks_lost}});
@@ -119,8 +120,12 @@ void Availability::Answered(Time at, ProcessId process, CallId call, const v1::O
   if (asked.empty()) return;
   const Duration latency = at - asked.mapped().at;
   if (!asked.mapped().may_wait) slowest_call_ = std::max(slowest_call_, latency);
-  if (outcome.code() != v1::OK) return;
+  const bool has_failed = outcome.code() != v1::OK;
+  const auto count_failure = [&] {
+    if (has_failed && period_.Covers(at)) ++measured_.calls_failed;
+  };
   const auto count = [&](Histogram& latencies) {
+    if (has_failed) return count_failure();
     if (period_.Covers(asked.mapped().at)) latencies.Add(static_cast<uint64_t>(latency));
     if (period_.Covers(at)) ++measured_.calls_succeeded;
   };
@@ -143,6 +148,8 @@ void Availability::Answered(Time at, ProcessId process, CallId call, const v1::O
       return count(measured_.writes);
     case v1::ACQUIRE:
       return count(measured_.grants);
+    case v1::OPEN:
+      return count_failure();
     default:
       return;
   }

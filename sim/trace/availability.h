@@ -30,7 +30,7 @@ class Availability : public Observer {
   // Adds the measures of that period, as far as it lies before `now`:
   // - Its bounds and length are "measured_since_ns", "measured_until_ns" and "measured_ns".
   // - The times "outage", "read", "write" and "grant" are of what begins in it, even if that ends later.
-  // - The counts "masterless_ns", "calls_succeeded" and "elections" are of what happens in it.
+  // - The counts "masterless_ns", "calls_succeeded", "calls_failed" and "elections" are of what happens in it.
   // - So are "sessions_lost" and "locks_lost". They go on to the end of the run unless the plan names the period's end, because a
   //   client may learn of a loss only after the faults.
   void AddTo(Measures& measures, Time now) const;
@@ -65,6 +65,7 @@ class Availability : public Observer {
     Histogram writes;
     Histogram grants;
     uint64_t calls_succeeded = 0;
+    uint64_t calls_failed = 0;  // An Open counts too, because its operation ends with it.
     uint64_t elections = 0;
     uint64_t sessions_lost = 0;
     uint64_t locks_lost = 0;

@@ -22,10 +22,10 @@ namespace {
 
 using nlohmann::ordered_json;
 
-// Returns whether the variant's results contain what the figure with the id `figure` needs. Those of an earlier release have at
-// most the elections and the longest outage.
+// Returns whether the variant's results contain what the figure with the id `figure` needs. Those of release 0.5 lack the failed
+// calls, and earlier ones have at most the elections and the longest outage.
 bool CanEvaluate(const Variant& variant, const std::string& figure) {
-  if (variant.measured) return true;
+  if (variant.measured) return !variant.includes_start || figure != "failed_calls_per_second";
   if (figure != "elections" && figure != "outage_max_ms") return false;
   const auto has_elections = [](const auto& seed) { return seed.second.measures.counts.at("elections") > 0; };
   return absl::c_any_of(variant.seeds, has_elections);

@@ -102,6 +102,7 @@ std::vector<ComparedFigure> ListFigures(const std::set<double>& percentiles, con
   AddTrafficFigures(kinds, figures);
   // A new figure goes last, because scripts may read the columns of the CSV file by position.
   figures.push_back({"calls_per_second", "successful calls per second", "", CountPerSecond("calls_succeeded")});
+  figures.push_back({"failed_calls_per_second", "failed calls per second", "", CountPerSecond("calls_failed")});
   return figures;
 }
 

@@ -146,7 +146,8 @@ TEST_F(ComparedDimensionsTest, TheCsvFileEndsWithThePeriodAndTheDimensions) {
   const std::vector<std::string> lines = absl::StrSplit(Comparison(variants_).Csv(), '\n');
   EXPECT_THAT(lines[0],
               testing::EndsWith(
-                  R"(syncs_per_call,calls_per_second,measured_since_seconds,measured_until_seconds,"delay_ms","'=master")"));
+                  R"(syncs_per_call,calls_per_second,failed_calls_per_second,)"
+                  R"(measured_since_seconds,measured_until_seconds,"delay_ms","'=master")"));
   EXPECT_THAT(lines[1], testing::EndsWith(R"(,100,1,3,1500,"'@r1")"));
   EXPECT_THAT(lines[2], testing::EndsWith(",100,1,3,,"));
 }
