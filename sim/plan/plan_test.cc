@@ -334,6 +334,7 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
       {"workload { kind: GET rate: 1 since_ns: 2000000000 until_ns: 1000000000 }",
        "workload[0].until_ns: 1s is not after since, 2s"},
       {"measure { since_ns: 2000000000 }", "measure.since_ns: 2s is not before the plan's duration, 1s"},
+      {"measure { until_ns: 2000000000 }", "measure.until_ns: 2s is after the plan's duration, 1s"},
       {"measure { until_ns: -1 }", "measure.until_ns: -1 is not a time from 0 to 86400000000000 ns"},
       {"operation { kind: GET client: 'c1' path: '/f' paths: 2 }", "operation[0].paths: applies only with repeat_until"},
       {"operation { kind: GET client: 'c1' path: '/f' repeat_until_ns: 1 expect: 'OK' }",

@@ -11,6 +11,7 @@
 #include "core/base/edit_distance.h"
 #include "net_real/base/input.h"
 #include "sim/check/checker_ids.h"
+#include "sim/plan/regions.h"
 #include "sim/plan/timing.h"
 
 namespace bramah::cli {
@@ -71,8 +72,11 @@ absl::StatusOr<std::optional<Duration>> TakeDuration(std::string_view& text, boo
   if (!quoted && may_be_number && (!absl::ascii_isdigit(value[0]) || ParseNumber(value).has_value())) return std::nullopt;
   const std::string problem = ProblemOfDuration(value, sim::kTimeMax, /*may_be_zero=*/true);
   if (!problem.empty()) return absl::InvalidArgumentError(problem);
+  const Duration duration = ParseDuration(value).value_or(0);
+  const bool is_rounded_away = duration == 0 && value.find_first_of("123456789") != value.npos;
+  if (is_rounded_away) return absl::InvalidArgumentError(std::string(value) + " would count as 0; the shortest time is 1ns");
   text.remove_prefix(begin + token.size());
-  return ParseDuration(value).value_or(0);
+  return duration;
 }
 
 absl::StatusOr<std::string> WithNanoseconds(std::string_view text) {
@@ -166,6 +170,7 @@ void WarnOfLikelyMistakes(const Context& context, const SimArgs& args, const std
   if (plan.full_strength() && std::any_of(plan.fault().begin(), plan.fault().end(), lacks_unit)) {
     Warn(context, path + " has a delay of 10us or less", "give its amount a unit, as in 'amount: 200ms'");
   }
+  WarnOfReplicaWithoutRegion(context, path, plan);
   const Duration message = plan.cpu().step_ns() + 50 * plan.cpu().byte_ns();
   if (std::max<Duration>(message * plan.replicas(), plan.cpu().accept_ns()) > sim::TimingOf(plan).heartbeat) {
     Warn(context, path + " has processors that cannot keep up with heartbeats, so liveness may fail",
@@ -253,6 +258,7 @@ std::optional<Failure> LoadPlan(const Context& context, const SimArgs& args, v1:
     return UnfitFailure(args, "the plan of " + args.subject, std::string(status.message()));
   WarnOfZeros(context, args.overrides);
   for (const std::string& ratio : sim::BrokenRatios(before, plan)) WarnOfRatio(context, ratio);
+  if (plan.replicas() > before.replicas()) WarnOfReplicaWithoutRegion(context, "the plan of " + args.subject, plan);
   return std::nullopt;
 }
 
@@ -265,6 +271,13 @@ Failure UnfitFailure(const SimArgs& args, const std::string& plans, const std::s
 
 void WarnOfRatio(const Context& context, const std::string& ratio) {
   Warn(context, "the knobs now break a ratio: " + ratio + ", which may cost sessions or liveness", "set both knobs, unless that is the experiment");
+}
+
+void WarnOfReplicaWithoutRegion(const Context& context, const std::string& subject, const v1::Plan& plan) {
+  const std::vector<uint32_t> nowhere = sim::RegionMap(plan).ProcessesIn("");
+  if (nowhere.empty() || nowhere.front() >= plan.replicas() || plan.network().link().empty()) return;
+  Warn(context, subject + " has " + sim::ProcessNameOf(plan, nowhere.front()) + " in no region, so it is near all processes",
+       "list each replica in a region");
 }
 
 std::string PlanFileText(const v1::Plan& plan) {

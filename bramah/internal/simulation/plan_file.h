@@ -29,6 +29,8 @@ std::optional<Failure> LoadPlan(const Context& context, const SimArgs& args, v1:
 Failure UnfitFailure(const SimArgs& args, const std::string& plans, const std::string& why);
 // `ratio` comes from sim::BrokenRatios.
 void WarnOfRatio(const Context& context, const std::string& ratio);
+// Warns if `plan` has links between regions, and a replica that none of them delays. `subject` names the plan.
+void WarnOfReplicaWithoutRegion(const Context& context, const std::string& subject, const v1::Plan& plan);
 
 // The contents of a plan file. It names this program's version in a comment, which earlier releases can read too.
 std::string PlanFileText(const v1::Plan& plan);

@@ -130,6 +130,9 @@ class SweepRun {
       fits = fits || status.ok();
       if (!status.ok()) continue;
       for (const std::string& ratio : sim::BrokenRatios(*before, after)) ++broken[ratio];
+      if (tried == 0 && after.replicas() > before->replicas()) {
+        WarnOfReplicaWithoutRegion(context_, absl::StrCat("the plan with ", after.replicas(), " replicas"), after);
+      }
     }
     const std::string sample = "the first " + CountWithNoun(tried, "seed");
     const std::string plans = given_.has_value() ? "the plan " + args_.sim.plan_file : sample;

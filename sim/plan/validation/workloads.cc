@@ -92,6 +92,8 @@ void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
 
 void CheckWorkloads(const v1::Plan& plan, Complaints& bad) {
   CheckPeriod(plan, plan.measure().since_ns(), plan.measure().until_ns(), "measure.since_ns", "measure.until_ns", bad);
+  bad.Need(plan.measure().until_ns() <= plan.duration_ns(), "measure.until_ns", TimeText(plan.measure().until_ns()),
+           " is after the plan's duration, ", TimeText(plan.duration_ns()), "; the load ends there, so raise the duration");
   for (int i = 0; i < plan.operation_size(); ++i) {
     if (IsLoop(plan.operation(i)) || plan.operation(i).paths() != 0) CheckLoop(plan.operation(i), i, bad);
   }
