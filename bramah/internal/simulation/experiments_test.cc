@@ -205,7 +205,19 @@ TEST_F(ExperimentTest, MeasuresEachOutageAndTheLatencyOfEachKindOfCall) {
   EXPECT_EQ(Samples("grant"), 2U);
   EXPECT_NEAR(static_cast<double>(result_.measures.times["grant"].max), 2e9, 0.1e9);
   EXPECT_EQ(Count("calls_succeeded"), 5U);
+  EXPECT_EQ(Count("calls_failed"), 1U) << "the Open of /none";
   EXPECT_GT(Count("syncs"), syncs);
+}
+
+TEST_F(ExperimentTest, AViolationOfLivenessSaysWhatThePlanItselfHasDoneToCauseIt) {
+  EXPECT_THAT(Run("knobs { commit_quorum: 3 } fault { kind: STOP_REPLICA process: 'r3' at: 29s }"),
+              HasSubstr("(the plan's quorums need 3 replicas, and it has left only 2)"));
+  EXPECT_THAT(Run("cpu { step: 5ms } workload { kind: SET rate: 200 at_path: true since: 28s }"),
+              HasSubstr(" is overloaded; lower the load"));
+}
+
+TEST_F(ExperimentTest, ATimeBelowANanosecondIsRefused) {
+  EXPECT_THAT(Run("cpu { byte: 0.9ns }"), HasSubstr("0.9ns would count as 0; the shortest time is 1ns"));
 }
 
 TEST_F(ExperimentTest, OnlyASessionThatEndsAgainstItsClientsWillIsLost) {

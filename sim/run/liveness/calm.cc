@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "sim/plan/quorums.h"
 #include "sim/run/liveness/deadlines.h"
 #include "sim/run/nodes.h"
 #include "sim/run/quorums.h"
@@ -23,7 +24,8 @@ std::optional<Obstacle> FindLeaderObstacle(const World& world) {
     return view != nullptr && view->ready && !world.HasLostDisk(id.value() - 1);
   };
   if (newest == nullptr || !QuorumsOf(world.plan()).AreBothMet(newest->configuration, world.replicas(), is_ready))
-    return Obstacle{kProgress, "no replica serves as master: a majority is lost"};
+    return Obstacle{kProgress, absl::StrCat("no replica serves as master: a ", SetsQuorums(world.plan()) ? "quorum" : "majority",
+                                            " is lost")};
   return Obstacle{kStable, "there is no leader"};
 }
 

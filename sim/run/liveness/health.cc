@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/quorums.h"
 #include "sim/plan/timing.h"
 #include "sim/run/nodes.h"
 
@@ -47,6 +48,9 @@ void Health::Update(bool faults_changed) {
   for (ProcessId id = 0; id < world_.processes(); ++id) {
     processes_[id].Set(world_.now(), Runs(id), 0);
     disks_[id].Set(world_.now(), !world_.IsReplica(id) || HasSoundDisk(id), world_.DiskDelayOf(id));
+    if (processes_[id].since != kNever || !world_.IsOverloaded(id)) continue;
+    overloaded_ = id;
+    overloaded_at_ = world_.now();
   }
   if (faults_changed || links_change_by_themselves_) UpdateLinks();
 }
@@ -69,6 +73,23 @@ std::string Health::DescribeFarRegions() const {
     }
   }
   return "";
+}
+
+std::string Health::DescribeLostQuorum() const {
+  const v1::Plan& plan = world_.plan();
+  uint32_t left = 0;
+  for (ProcessId id = 0; id < world_.replicas(); ++id) left += world_.GoneForGood(id) || world_.HasLostDisk(id) ? 0 : 1;
+  const uint32_t needed = FoundersOf(plan) - SpareFoundersOf(plan);
+  if (!SetsQuorums(plan) || left >= needed) return "";
+  return absl::StrCat("the plan's quorums need ", needed, " replicas, and it has left only ", left);
+}
+
+std::string Health::DescribeOverload() const {
+  constexpr Duration kLately = 5 * kSecond;
+  const v1::Plan& plan = world_.plan();
+  const bool has_costs = plan.cpu().step_ns() + plan.cpu().byte_ns() > 0 || plan.network().interface_bytes_per_second() > 0;
+  if (!has_costs || !overloaded_at_.has_value() || *overloaded_at_ < world_.now() - kLately) return "";
+  return absl::StrCat(world_.NameOf(overloaded_), " is overloaded; lower the load or the costs, or raise knobs.election_min");
 }
 
 bool Health::Runs(ProcessId process) const {

@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,10 @@ class Health {
   Time Since(ProcessId process, ProcessId server) const;
   // Returns a clause that names two regions whose link is beyond the limits, and the remedy. It is empty if no link is.
   std::string DescribeFarRegions() const;
+  // Returns such a clause if fewer replicas are left than the plan's quorums need.
+  std::string DescribeLostQuorum() const;
+  // Returns such a clause if the plan's costs have overloaded a process in the last seconds.
+  std::string DescribeOverload() const;
 
  private:
   struct State {
@@ -56,6 +61,8 @@ class Health {
   uint32_t servers_;
   bool links_change_by_themselves_;           // Links can become healthy or not while no fault begins or ends.
   std::vector<Duration> client_round_trips_;  // The longest that is healthy, for each client.
+  ProcessId overloaded_ = 0;                  // The latest process that was overloaded, and when.
+  std::optional<Time> overloaded_at_;
   std::vector<State> processes_;
   std::vector<State> disks_;
   std::vector<State> links_;  // by process, then server

@@ -141,13 +141,15 @@ void LivenessPhase::Look() {
   calls_.Look(index, operator_.opening_wait(), operator_.zookeeper_opening_wait());
 }
 
-std::string LivenessPhase::WithFarRegions(const std::string& what) const {
-  const std::string far = health_.DescribeFarRegions();
-  return far.empty() ? what : absl::StrCat(what, " (", far, ")");
+std::string LivenessPhase::WithLikelyCause(const std::string& what) const {
+  for (const std::string& cause : {health_.DescribeLostQuorum(), health_.DescribeFarRegions(), health_.DescribeOverload()}) {
+    if (!cause.empty()) return absl::StrCat(what, " (", cause, ")");
+  }
+  return what;
 }
 
 void LivenessPhase::ReportIf(const std::optional<Obstacle>& obstacle) {
-  if (obstacle.has_value()) reporter_->Report(obstacle->checker, world_.now(), "in a calm: " + WithFarRegions(obstacle->what));
+  if (obstacle.has_value()) reporter_->Report(obstacle->checker, world_.now(), "in a calm: " + WithLikelyCause(obstacle->what));
 }
 
 bool LivenessPhase::Check() {
@@ -215,7 +217,7 @@ bool LivenessPhase::Settle(const std::function<std::optional<Obstacle>()>& more)
     reporter_->Report(
         obstacle->checker, look,
         absl::StrCat("the deadline for ", NameOf(obstacle->awaited), " has passed ", (look - plan_.duration_ns()) / kMillisecond,
-                     " ms after the last fault: ", WithFarRegions(obstacle->what)));
+                     " ms after the last fault: ", WithLikelyCause(obstacle->what)));
     return !reporter_->failed();  // one that is ignored leaves the history to be judged
   }
 }
@@ -282,7 +284,7 @@ bool LivenessPhase::Carry(const v1::Command& order, ProcessId client) {
   }
   reporter_->Report(
       kMaintenance, world_.now(),
-      WithFarRegions(absl::StrCat(ShortText(order), " fails with ", v1::Code_Name(ordered_.value_or(v1::TIMED_OUT)))));
+      WithLikelyCause(absl::StrCat(ShortText(order), " fails with ", v1::Code_Name(ordered_.value_or(v1::TIMED_OUT)))));
   return false;
 }
 

@@ -63,8 +63,8 @@ class LivenessPhase : public Observer {
 
  private:
   void LookAtFaults();
-  // Adds to the text of an obstacle that regions are too far apart, if they are.
-  std::string WithFarRegions(const std::string& what) const;
+  // Adds to the text of an obstacle what the plan itself does to prevent progress, if anything.
+  std::string WithLikelyCause(const std::string& what) const;
   void ReportIf(const std::optional<Obstacle>& obstacle);
   // Ends the run of a cell that needs a restore and gets none.
   bool EndUnrestored();
