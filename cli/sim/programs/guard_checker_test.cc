@@ -83,6 +83,16 @@ TEST_F(GuardCheckerTest, ReportsAGrantWhileAnotherCommandReliesOnTheLock) {
   EXPECT_EQ(Reported(), "library.guard: c1 gets the lock while c2 relies on it");
 }
 
+TEST_F(GuardCheckerTest, ARestoreExcusesAllGrantsWithinTheLostLockDelayButNoNewHolder) {
+  holders_ = {.until = {{"c2", 4 * kSecond}}, .lock_delay = 4 * kSecond, .incarnation = history().incarnation() + 1};
+  Grant(/*fence=*/1);
+  Grant(/*fence=*/2);
+  EXPECT_EQ(Reported(), "");
+  holders_.until["c3"] = kSecond;
+  Grant(/*fence=*/3);
+  EXPECT_EQ(Reported(), "library.guard: c1 gets the lock while c3 relies on it");
+}
+
 TEST_F(GuardCheckerTest, ReportsAFencingTokenThatDoesNotGrow) {
   Grant(/*fence=*/7);
   Grant(/*fence=*/7);

@@ -331,9 +331,9 @@ void CheckGrant(const sim::ProgramWorld& world, sim::CheckerIndex checker, const
   holders.incarnation = history.incarnation();
   const Duration forgotten = restored ? former_delay : 0;
   if (forgotten > 0) world.reporter->NotJudged(checker, "a restore may have lost a grant with its lock-delay");
-  for (const auto& [other, until] : holders.until) {
-    Expect(world, checker, until - forgotten <= world.now(),
-           absl::StrCat(program.client(), " gets the lock while ", other, " relies on it"));
+  for (auto& [other, until] : holders.until) {
+    until -= forgotten;  // The lost lock-delay holds back no later grant either.
+    Expect(world, checker, until <= world.now(), absl::StrCat(program.client(), " gets the lock while ", other, " relies on it"));
   }
   for (const cell::HolderView& holder : history.NodeAt(grant.path).lock.holders) {
     Expect(world, checker, holder.generation.value() != grant.fence || absl::Nanoseconds(holder.lock_delay) == grant.lock_delay,
