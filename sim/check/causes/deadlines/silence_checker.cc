@@ -79,8 +79,10 @@ void SilenceChecker::FollowProxy(const ProcessStep& step) {
     uplink_ = conn;
     renewal_sent_at_ = step.local;
   });
-  step.ForEachSent<v1::KeepAliveReply>([&](ConnId conn, const v1::KeepAliveReply& reply) {
-    if (reply.lease_ns() > 0) leases_[conn] = reply.lease_ns();
+  // When the proxy answers by itself, it names only what is left of a lease. So the length is taken from the master's responses.
+  step.ForEachSent<v1::KeepAliveReply>([&](ConnId conn, const v1::KeepAliveReply&) {
+    const bool passes_on = relay != nullptr && ConnId(relay->channel()) == conn;
+    if (passes_on && relay->keep_alive_reply().lease_ns() > 0) leases_[conn] = relay->keep_alive_reply().lease_ns();
   });
   if (const auto* const down = std::get_if<ConnDown>(&step.input)) ForgetProxyConnection(down->conn);
   for (const Effects::Ref ref : step.effects.ops()) {

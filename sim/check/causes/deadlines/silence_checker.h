@@ -73,7 +73,7 @@ class SilenceChecker {
   ConnId uplink_;                      // The connection to the master. None until the proxy sends a Renewal on it.
   Time renewal_sent_at_ = 0;           // When the proxy sent its latest Renewal.
   Duration renewal_round_trip_ = 0;    // How long the master's latest reply to a Renewal took.
-  std::map<ConnId, Duration> leases_;  // The latest lease that the proxy has passed to each of its clients.
+  std::map<ConnId, Duration> leases_;  // The master's latest lease that the proxy has passed to each of its clients.
 };
 
 }  // namespace bramah::sim

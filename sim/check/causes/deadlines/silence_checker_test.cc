@@ -28,6 +28,15 @@ class SilenceCheckerTest : public ScriptedSteps {
     EXPECT_EQ(ClientSteps(0), "");
   }
 
+  // At time 0 the proxy passes a lease from the master, on the connection 1, to `client`.
+  void PassOnLease(ConnId client, Duration lease) {
+    v1::Relay relay;
+    relay.set_channel(client.value());
+    relay.mutable_keep_alive_reply()->set_lease_ns(lease);
+    out().Send<v1::KeepAliveReply>(client) = relay.keep_alive_reply();
+    EXPECT_EQ(ClientSteps(0, Arrival(1, relay)), "");
+  }
+
   // At time 0 the replica accepts the connection 2 on its ZooKeeper port.
   void AcceptZooKeeperClient() { EXPECT_EQ(ReplicaSteps(0, ConnUp{.conn = ConnId(2), .zookeeper = true}), ""); }
 
@@ -70,12 +79,22 @@ TEST_F(SilenceCheckerTest, APauseOrALateTimerBeginsTheSilenceAnew) {
 
 TEST_F(SilenceCheckerTest, AProxyLeavesASilentMasterWithinAQuarterOfTheShortestLease) {
   settings_.proxies = 1;
+  PassOnLease(ConnId(2), 12 * kSecond);
+  PassOnLease(ConnId(4), 4 * kSecond);
   out().Send<v1::Relay>(ConnId(1)).mutable_renewal();
-  out().Send<v1::KeepAliveReply>(ConnId(2)).set_lease_ns(12 * kSecond);
-  out().Send<v1::KeepAliveReply>(ConnId(4)).set_lease_ns(4 * kSecond);
   EXPECT_EQ(ClientSteps(0), "");
   EXPECT_EQ(ClientSteps(kSecond), "");
   EXPECT_EQ(ClientSteps(1'500 * kMillisecond), "cause.timeout");
+}
+
+TEST_F(SilenceCheckerTest, TheRestOfALeaseThatAProxyPromisesDoesNotShortenItsWait) {
+  settings_.proxies = 1;
+  PassOnLease(ConnId(2), 8 * kSecond);
+  out().Send<v1::KeepAliveReply>(ConnId(2)).set_lease_ns(4 * kSecond);
+  out().Send<v1::Relay>(ConnId(1)).mutable_renewal();
+  EXPECT_EQ(ClientSteps(0), "");
+  EXPECT_EQ(ClientSteps(2 * kSecond), "");
+  EXPECT_EQ(ClientSteps(2'500 * kMillisecond), "cause.timeout");
 }
 
 TEST_F(SilenceCheckerTest, AReplicaLeavesAZooKeeperClientThatSendsNoHandshake) {
