@@ -21,11 +21,15 @@ constexpr std::array<const char*, 3> kDrawnRegionNames = {"west", "east", "north
 constexpr Duration kDrawnLinkDelayMin = kMillisecond;
 
 // Returns the longest delay of a link that the manual allows: a sync and a round trip take at most 3/4 of the election timeout,
-// and a client's round trip is shorter than its wait for a silent server. That wait is 2/5 of the KeepAlive margin.
+// and a client's round trip is shorter than its wait for a silent server. That wait is 2/5 of the KeepAlive margin, by the
+// client's clock.
 Duration AllowedLinkDelay(const v1::Plan& plan) {
   const Timing timing = TimingOf(plan);
   const Duration sync = plan.disk().write_max_ns() + plan.disk().sync_max_ns();
-  const Duration round_trip = std::min(timing.election_min * 3 / 4 - sync, timing.margin_min * 2 / 5);
+  int64_t gain_ppm = 0;
+  for (const v1::Clock& clock : plan.clock()) gain_ppm = std::max<int64_t>(gain_ppm, clock.drift_ppm());
+  const Duration clients_wait = timing.margin_min * 2 / 5 * kMillion / (kMillion + gain_ppm);
+  const Duration round_trip = std::min(timing.election_min * 3 / 4 - sync, clients_wait);
   return round_trip / 2 - plan.network().delay_max_ns();
 }
 

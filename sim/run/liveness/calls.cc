@@ -50,6 +50,9 @@ void CallChecker::Delivered(ProcessId from, ProcessId client, const Message& mes
   if (drains) reporter_->NotJudged("liveness.majority", "the end of a session waits at a proxy behind its abandoned reads");
   if (page || full || drains) receiver.wait = Wait();
   if (reply != nullptr && reply->outcome().seq() != 0) ++receiver.wait.overtaken;
+  // A proxy's queue has each other open call once, and at most as many late copies of calls that have ended.
+  if (reply != nullptr && !world_.IsReplica(from) && ++receiver.wait.relayed <= 2 * receiver.wait.others + 1)
+    receiver.wait.relayed_at = world_.now();
 }
 
 void CallChecker::Rechecked(SessionId session) {
@@ -207,6 +210,8 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
   const bool scarce = LimitsOf(plan).requests_inflight_max != 0 && Is(oldest->kind, Fact::kReplicated);
   if (scarce && overdue <= std::min(wait.overtaken, wait.others) * RepeatTime(world_, client))
     return reporter_->NotJudged(checker, "the call waits behind other writes of its client, which the master answers");
+  if (overdue <= wait.relayed_at - wait.since)
+    return reporter_->NotJudged(checker, "the call waits at a proxy behind other requests of its client, which are answered");
   reporter_->Judged(checker);
   const Wait late = std::exchange(wait, Wait());
   reporter_->Report(

@@ -51,6 +51,8 @@ class CallChecker {
     int64_t passes = 1;
     int64_t others = 0;     // So many other calls of the client were open when it began.
     int64_t overtaken = 0;  // The master has answered so many of their writes since.
+    int64_t relayed = 0;    // A proxy has relayed so many responses to the client since.
+    Time relayed_at = 0;    // The latest of them that can have been ahead of the call in the proxy's queue came then.
   };
 
   struct Unanswered {

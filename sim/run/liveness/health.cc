@@ -105,7 +105,11 @@ bool Health::HasSoundDisk(ProcessId process) const {
 }
 
 Duration Health::RoundTripAllowed(ProcessId process) const {
-  if (!world_.IsReplica(process)) return client_round_trips_[process - world_.replicas()];
+  if (!world_.IsReplica(process)) {
+    // The client measures that time, so a fast clock shortens it.
+    const int64_t gain_ppm = std::max<int64_t>(0, world_.ClockOf(process).drift_ppm);
+    return client_round_trips_[process - world_.replicas()] * kMillion / (kMillion + gain_ppm);
+  }
   const Duration sync = world_.disk_times().write_max_ns() + world_.disk_times().sync_max_ns() + world_.DiskDelayOf(process);
   return election_ * 3 / 4 - sync;
 }

@@ -262,6 +262,15 @@ TEST_F(LivenessTest, AClientBeyondItsLimitMayWait) {
   EXPECT_EQ(WatchUntil(30 * kSecond), "");
 }
 
+TEST_F(LivenessTest, AFastClockLowersTheLimitOfItsClient) {
+  Run(kSecond, Everything, R"(clock { process: "c1" drift_ppm: 50000 }
+    fault { kind: SLOW_LINK from: "c1" to: "r1" amount: 150000000 both_ways: true }
+    fault { kind: SLOW_LINK from: "c1" to: "r2" amount: 155000000 both_ways: true })");
+  health_->Update(/*faults_changed=*/true);
+  EXPECT_NE(health_->Since(3, 0), kNever);
+  EXPECT_EQ(health_->Since(3, 1), kNever);
+}
+
 TEST_F(LivenessTest, ARoundAllowsForTheDelaysAndCostsThatAreNeverLifted) {
   Run(0, Everything);
   const Duration plain = EntriesTime(*world_, 1);
@@ -312,6 +321,22 @@ TEST_F(LivenessTest, TheEndOfASessionMayWaitOnlyWhileAProxyRelaysItsReads) {
   }
   const std::string overdue = WatchUntil(59 * kSecond);
   EXPECT_NE(overdue.find("call END_SESSION is not answered"), std::string::npos) << overdue;
+}
+
+TEST_F(LivenessTest, ACallMayWaitAtAProxyOnlyBehindAsManyRequestsAsItsClientHas) {
+  Run(0, NoRequests, R"(operation { kind: SET client: "c1" at_ns: 1000000000 path: "/b" })");
+  const v1::Reply other;
+  const auto relay = [&] { calls_->Delivered(/*from=*/3, /*client=*/3, {MessageKind::kReply, &other}); };
+  const Duration step = FindMasterTime(*world_, 3) * 3 / 4;
+  Time at = 2 * kSecond;
+  for (int relayed = 0; relayed < 3; ++relayed, at += step) {
+    ASSERT_EQ(WatchUntil(at), "");
+    relay();
+  }
+  ASSERT_EQ(WatchUntil(at), "");
+  relay();
+  const std::string overdue = WatchUntil(at + step);
+  EXPECT_NE(overdue.find("is not answered"), std::string::npos) << overdue;
 }
 
 TEST_F(LivenessTest, AClientThatIsCutOffMayWait) {
