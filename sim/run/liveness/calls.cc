@@ -22,6 +22,7 @@ constexpr std::string_view kWithoutWay = "a client that waits has no healthy way
 void CallChecker::Called(ProcessId client, const Call& made, std::string_view path) {
   const v1::Command& command = *made.command;
   ++Of(client).open;
+  ++Of(client).made;
   if (command.kind() == v1::ACQUIRE && !command.try_only()) return;
   constexpr size_t kAroundCommand = 2 << 10;  // in a frame
   const uint32_t frame = world_.plan().knobs().frame_bytes_max();
@@ -44,15 +45,13 @@ void CallChecker::Delivered(ProcessId from, ProcessId client, const Message& mes
   const bool page = reply != nullptr && (receiver.calls.empty() ||
                                          (reply->outcome().more() && ThroughHandle(receiver.calls.front().kind) == v1::READ_DIR));
   const bool full = farewell != nullptr && farewell->code() == v1::LIMIT_REACHED && LeaderOf(world_) == from;
-  // An EndSession fails the other calls, so the client sends no more of them. A proxy still relays those that it has queued.
-  const bool drains = reply != nullptr && !world_.IsReplica(from) && reply->outcome().seq() == 0 && reply->applied_index() != 0 &&
-                      !receiver.calls.empty() && receiver.calls.front().kind == v1::END_SESSION;
-  if (drains) reporter_->NotJudged("liveness.majority", "the end of a session waits at a proxy behind its abandoned reads");
-  if (page || full || drains) receiver.wait = Wait();
-  if (reply != nullptr && reply->outcome().seq() != 0) ++receiver.wait.overtaken;
-  // A proxy's queue has each other open call once, and at most as many late copies of calls that have ended.
-  if (reply != nullptr && !world_.IsReplica(from) && ++receiver.wait.relayed <= 2 * receiver.wait.others + 1)
-    receiver.wait.relayed_at = world_.now();
+  Wait& wait = receiver.wait;
+  if (page || full) wait = Wait();
+  if (reply == nullptr) return;
+  if (reply->outcome().seq() != 0) ++wait.overtaken;
+  // A proxy relays the requests of a client in order. Each earlier one may be queued once, even if its call has ended.
+  if (!world_.IsReplica(from) && wait.ahead.size() < wait.ahead_max && wait.ahead.insert(reply->id()).second)
+    wait.moved_at = world_.now();
 }
 
 void CallChecker::Rechecked(SessionId session) {
@@ -188,7 +187,10 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
   const v1::Plan& plan = world_.plan();
   Wait& wait = Of(client).wait;
   const std::optional<Unanswered> oldest = OldestOf(client);
-  const Wait anew{.call = oldest.has_value() ? oldest->id : CallId(), .since = world_.now(), .others = Of(client).open - 1};
+  const Wait anew{.call = oldest.has_value() ? oldest->id : CallId(),
+                  .since = world_.now(),
+                  .others = Of(client).open - 1,
+                  .ahead_max = Of(client).made};
   if (!oldest.has_value() || oldest->id != wait.call) {
     wait = anew;
     return;
@@ -210,7 +212,7 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
   const bool scarce = LimitsOf(plan).requests_inflight_max != 0 && Is(oldest->kind, Fact::kReplicated);
   if (scarce && overdue <= std::min(wait.overtaken, wait.others) * RepeatTime(world_, client))
     return reporter_->NotJudged(checker, "the call waits behind other writes of its client, which the master answers");
-  if (overdue <= wait.relayed_at - wait.since)
+  if (overdue <= wait.moved_at - wait.since)
     return reporter_->NotJudged(checker, "the call waits at a proxy behind other requests of its client, which are answered");
   reporter_->Judged(checker);
   const Wait late = std::exchange(wait, Wait());

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -51,8 +52,9 @@ class CallChecker {
     int64_t passes = 1;
     int64_t others = 0;     // So many other calls of the client were open when it began.
     int64_t overtaken = 0;  // The master has answered so many of their writes since.
-    int64_t relayed = 0;    // A proxy has relayed so many responses to the client since.
-    Time relayed_at = 0;    // The latest of them that can have been ahead of the call in the proxy's queue came then.
+    size_t ahead_max = 0;   // The client had made so many calls when it began.
+    std::set<uint64_t> ahead = {};  // A proxy has answered the requests with these ids since, which may have been queued first.
+    Time moved_at = 0;              // When the latest of them was answered.
   };
 
   struct Unanswered {
@@ -64,6 +66,7 @@ class CallChecker {
   struct Client {
     std::deque<Unanswered> calls;  // oldest first; without those that wait for a lock, which takes as long as its holder likes
     int64_t open = 0;              // The number of unanswered calls, including those that wait for a lock.
+    size_t made = 0;               // The number of all calls so far.
     Wait wait;
     Wait zookeeper;  // for the next response on any connection
     std::pair<SessionId, Term> closing;  // by the master of that term

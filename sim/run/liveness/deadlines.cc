@@ -145,11 +145,14 @@ Duration LapseTime(const World& world) {
   return 2 * std::min(lease, TimingOf(world.plan()).lease_max) + 2 * RoundTime(world);
 }
 
-// A follower takes a window of entries in a round.
+// A follower takes a window of entries in a round. But the simulated network reorders the window's messages, and a follower
+// refuses those that come early. A round has slack for that, except between regions, where each message may cost a round trip.
 Duration EntriesTime(const World& world, uint64_t entries) {
   const replica::ServerConfig config = MakeServerConfig(world.plan(), ReplicaId(1));
   const uint64_t window = uint64_t{config.append_entries_max} * config.append_inflight_max;
-  return static_cast<Duration>((entries + window - 1) / window) * RoundTime(world);
+  const auto rounds = static_cast<int64_t>((entries + window - 1) / window);
+  const auto messages = static_cast<int64_t>((entries + config.append_entries_max - 1) / config.append_entries_max);
+  return rounds * RoundTime(world) + (messages - rounds) * 2 * LongestLinkDelay(world.plan());
 }
 
 Duration BytesTime(const v1::Plan& plan) {

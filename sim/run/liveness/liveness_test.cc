@@ -263,7 +263,7 @@ TEST_F(LivenessTest, AClientBeyondItsLimitMayWait) {
 }
 
 TEST_F(LivenessTest, AFastClockLowersTheLimitOfItsClient) {
-  Run(kSecond, Everything, R"(clock { process: "c1" drift_ppm: 50000 }
+  Run(kSecond, Everything, R"(clocks_lie: true clock { process: "c1" drift_ppm: 50000 }
     fault { kind: SLOW_LINK from: "c1" to: "r1" amount: 150000000 both_ways: true }
     fault { kind: SLOW_LINK from: "c1" to: "r2" amount: 155000000 both_ways: true })");
   health_->Update(/*faults_changed=*/true);
@@ -278,6 +278,15 @@ TEST_F(LivenessTest, ARoundAllowsForTheDelaysAndCostsThatAreNeverLifted) {
   EXPECT_EQ(EntriesTime(*world_, 1), plain + 140 * kMillisecond);
   plan_.mutable_cpu()->set_step_ns(kMillisecond);
   EXPECT_EQ(EntriesTime(*world_, 1), plain + 146 * kMillisecond);
+}
+
+TEST_F(LivenessTest, OnlyBetweenRegionsMayEachMessageOfAWindowCostARoundTrip) {
+  Run(0, Everything);
+  plan_.mutable_knobs()->set_append_entries_max(1);
+  plan_.mutable_knobs()->set_append_inflight_max(8);
+  EXPECT_EQ(EntriesTime(*world_, 8), EntriesTime(*world_, 1));
+  plan_.mutable_network()->add_link()->set_delay_ns(70 * kMillisecond);
+  EXPECT_EQ(EntriesTime(*world_, 8), EntriesTime(*world_, 1) + 7 * 140 * kMillisecond);
 }
 
 TEST(BytesTimeTest, AllowsForEachLimitOfSpeed) {
@@ -307,37 +316,31 @@ TEST_F(LivenessTest, ABacklogExcusesNoCallWhileTheMasterAnswersNoneOfIt) {
   EXPECT_NE(overdue.find("call OPEN /a is not answered"), std::string::npos) << overdue;
 }
 
-TEST_F(LivenessTest, TheEndOfASessionMayWaitOnlyWhileAProxyRelaysItsReads) {
-  const auto no_end = [](ProcessId, const Message& message) {
-    const auto* const request = message.As<v1::Request>();
-    return request == nullptr || request->command().kind() != v1::END_SESSION;
-  };
-  Run(0, no_end, R"(operation { kind: END_SESSION client: "c1" at_ns: 2000000000 })");
-  v1::Reply read;
-  read.set_applied_index(1);
-  for (Time at = kSecond; at <= 30 * kSecond; at += kSecond) {
-    ASSERT_EQ(WatchUntil(at), "");
-    calls_->Delivered(/*from=*/3, /*client=*/3, {MessageKind::kReply, &read});
+// The client's call is never answered, while a proxy answers other requests.
+class CallAtProxyTest : public LivenessTest {
+ protected:
+  // The client has made three calls: it has opened its session, and asked to open two files.
+  CallAtProxyTest() { Run(0, NoRequests, R"(operation { kind: SET client: "c1" at_ns: 1000000000 path: "/b" })"); }
+
+  // Returns after how many of the responses to `ids` the call is reported. They come at 3/4 of its allowed wait.
+  size_t ResponsesUntilReport(const std::vector<uint64_t>& ids) {
+    Time at = 2 * kSecond;
+    size_t responses = 0;
+    while (WatchUntil(at).empty() && responses < ids.size()) {
+      v1::Reply reply;
+      reply.set_id(ids[responses++]);
+      calls_->Delivered(/*from=*/3, /*client=*/3, {MessageKind::kReply, &reply});
+      at += FindMasterTime(*world_, 3) * 3 / 4;
+    }
+    return responses;
   }
-  const std::string overdue = WatchUntil(59 * kSecond);
-  EXPECT_NE(overdue.find("call END_SESSION is not answered"), std::string::npos) << overdue;
+};
+
+TEST_F(CallAtProxyTest, MayWaitBehindAsManyRequestsAsItsClientHadMade) {
+  EXPECT_EQ(ResponsesUntilReport({1, 2, 3, 4, 5, 6}), 4U);
 }
 
-TEST_F(LivenessTest, ACallMayWaitAtAProxyOnlyBehindAsManyRequestsAsItsClientHas) {
-  Run(0, NoRequests, R"(operation { kind: SET client: "c1" at_ns: 1000000000 path: "/b" })");
-  const v1::Reply other;
-  const auto relay = [&] { calls_->Delivered(/*from=*/3, /*client=*/3, {MessageKind::kReply, &other}); };
-  const Duration step = FindMasterTime(*world_, 3) * 3 / 4;
-  Time at = 2 * kSecond;
-  for (int relayed = 0; relayed < 3; ++relayed, at += step) {
-    ASSERT_EQ(WatchUntil(at), "");
-    relay();
-  }
-  ASSERT_EQ(WatchUntil(at), "");
-  relay();
-  const std::string overdue = WatchUntil(at + step);
-  EXPECT_NE(overdue.find("is not answered"), std::string::npos) << overdue;
-}
+TEST_F(CallAtProxyTest, MayNotWaitBehindASecondCopyOfARequest) { EXPECT_EQ(ResponsesUntilReport({1, 1, 1, 1}), 2U); }
 
 TEST_F(LivenessTest, AClientThatIsCutOffMayWait) {
   Run(0, NoRequests, R"(fault { kind: CUT from: "r*" to: "c1" })");

@@ -20,7 +20,7 @@ constexpr Duration kHealthLook = 200 * kMillisecond;
 constexpr Duration kReconnected = 500 * kMillisecond;
 // A command of the maintenance is given again if its session has ended. cause.session judges that end.
 constexpr int kOrderAttempts = 5;
-// So is one that adds a member, once, if tiny windows make the log take longer to send than the operator polls.
+// So is one that adds a member, while tiny windows make the log take longer to send than the operator has polled.
 constexpr Duration kCatchUpAwaited = 30 * kSecond;
 constexpr Duration kOperatorPoll = 100 * kMillisecond;
 
@@ -278,8 +278,8 @@ bool LivenessPhase::Carry(const v1::Command& order, ProcessId client) {
     reporter_->Judged("liveness.maintenance");
     if (ordered_ == v1::OK) return true;
     const replica::ServerView* const master = MasterOf(world_);
-    const bool slow_log = master != nullptr && EntriesTime(world_, master->log->last().value()) > kCatchUpAwaited;
-    const bool gave_up_early = ordered_ == v1::TIMED_OUT && order.change().has_joins() && slow_log && attempt == 0;
+    const bool slow_log = master != nullptr && EntriesTime(world_, master->log->last().value()) > (attempt + 1) * kCatchUpAwaited;
+    const bool gave_up_early = ordered_ == v1::TIMED_OUT && order.change().has_joins() && slow_log;
     if (ordered_ != v1::SESSION_EXPIRED && ordered_ != v1::NO_SESSION && !gave_up_early) break;
   }
   reporter_->Report(
