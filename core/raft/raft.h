@@ -221,8 +221,9 @@ class Raft {
   void BecomeLeader(Context& ctx);
 
   // ---- replication.cc
-  bool IsDue(const Progress& progress) const;
-  bool EveryoneIsDue(Time now) const;
+  bool IsDue(const Context& ctx, const Progress& progress) const;
+  bool IsAheadInVain(const Context& ctx, const Progress& progress) const;
+  bool EveryoneIsDue(const Context& ctx) const;
   // What the latest message of this step carries; the next follower often needs just the same.
   struct Carried {
     LogIndex first;  // none: there was no such message

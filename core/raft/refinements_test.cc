@@ -112,6 +112,26 @@ TEST(RefinementsTest, ALeaderWithAStalledDiskStepsDownOnlyIfThatBlocksCommitsAnd
   }
 }
 
+//
+TEST(RefinementsTest, AFollowerGetsNoMoreEntriesOnlyWhileACommitWaitsLongForTheLeadersDisk) {
+  for (const bool r3_answers : {false, true}) {
+    TestCluster cluster(3);
+    cluster.Campaign(1);
+    cluster.HoldDisk(1, true);
+    const auto arrives = TestCluster::Without(r3_answers ? std::set<uint32_t>() : std::set<uint32_t>{3});
+    std::vector<LogIndex> proposed;
+    for (int beat = 0; beat < 8; ++beat) {
+      proposed.push_back(cluster.Propose(1, "x"));
+      cluster.Heartbeat(1, arrives);
+      cluster.Advance(TestCluster::kElectionMin * 2 / 5);
+    }
+    EXPECT_EQ(cluster.raft(2).log().last(), r3_answers ? proposed.back() : proposed[2]);
+    cluster.HoldDisk(1, false);
+    cluster.Heartbeat(1, arrives);
+    EXPECT_EQ(cluster.raft(1).commit(), proposed.back());
+  }
+}
+
 // [ST-20]
 TEST(RefinementsTest, AFollowerTakesNoEntriesWhileItsBacklogIsFull) {
   TestCluster cluster(3);

@@ -24,11 +24,11 @@ bool PredatesProbe(const v1::AppendReply& success, const Progress& progress) {
 void Raft::Replicate(Context& ctx) {
   if (role_ != Role::kLeader) return;
   ContinueChange(ctx);
-  if (EveryoneIsDue(ctx.now)) BeginRound(ctx);
+  if (EveryoneIsDue(ctx)) BeginRound(ctx);
   Carried latest;
   for (auto& [peer, progress] : progress_) {
     if (peer == options_.self) continue;
-    while (IsDue(progress)) {
+    while (IsDue(ctx, progress)) {
       const LogIndex before = progress.next;
       SendAppend(ctx, peer, /*heartbeat=*/false, latest);
       if (progress.next == before) break;  // unreachable, or a snapshot or the disk is needed
@@ -38,22 +38,30 @@ void Raft::Replicate(Context& ctx) {
 
 // Entries wait for this follower and may be sent without its word. Window: entries sent and not yet acknowledged. A lost message
 // is noticed by the next one, whose previous index the follower cannot match.
-bool Raft::IsDue(const Progress& progress) const {
+bool Raft::IsDue(const Context& ctx, const Progress& progress) const {
   const uint64_t window = uint64_t{options_.append_inflight_max} * options_.append_entries_max;
   return progress.state == Progress::kReplicate && progress.next <= log_.last() && progress.next - progress.match <= window &&
-         progress.window.open();
+         progress.window.open() && !IsAheadInVain(ctx, progress);
+}
+
+// The follower has all that the next commit needs, but that commit has waited long for this leader's disk. More entries would
+// only fill the follower's volume: each message takes a block there, and no snapshot can replace them.
+bool Raft::IsAheadInVain(const Context& ctx, const Progress& progress) const {
+  const LogIndex awaited = std::max(commit_.Next(), term_start_);
+  if (progress.match < awaited || progress.match < configured_at() || ctx.storage.durable_index() >= awaited) return false;
+  return ClusterTime(ctx.now) - log_.TimeAt(awaited) > ElectionMin();
 }
 
 // Entries are about to go to every follower that is connected. That is as good as a round of heartbeats, so it counts as one and
 // puts the next one off; were anybody left out, he would hear nothing for as long as others are written to. Nor is it put off
 // while rounds are not being answered: a leader without a majority learns so from the heartbeat timer.
-bool Raft::EveryoneIsDue(Time now) const {
-  if (now - confirmed_at_ > ElectionMin()) return false;
+bool Raft::EveryoneIsDue(const Context& ctx) const {
+  if (ctx.now - confirmed_at_ > ElectionMin()) return false;
   bool anyone = false;
   for (const auto& [peer, conn] : peer_conns_) {
     const Progress* const progress = progress_.Find(peer);
     if (!conn || progress == nullptr) continue;
-    if (!IsDue(*progress) || progress->next <= log_.evicted()) return false;
+    if (!IsDue(ctx, *progress) || progress->next <= log_.evicted()) return false;
     anyone = true;
   }
   return anyone;
@@ -91,7 +99,8 @@ void Raft::SendAppend(Context& ctx, ReplicaId peer, bool heartbeat, Carried& lat
   }
   // A heartbeat carries no entries while the link is full, or while those of a probe are on their way.
   const bool has_room = progress.state == Progress::kReplicate ? progress.window.open() : progress.window.messages() == 0;
-  const uint64_t bytes_max = has_room ? std::min(options_.append_bytes_max, progress.window.message_bytes()) : 0;
+  const bool carries = has_room && !IsAheadInVain(ctx, progress);
+  const uint64_t bytes_max = carries ? std::min(options_.append_bytes_max, progress.window.message_bytes()) : 0;
   SOMETIMES(ctx.out.probes(), kWindowFull, !progress.window.open());
   const bool same = latest.first && latest.first == progress.next && latest.bytes <= bytes_max;
   if (same && (latest.end > latest.first || progress.next > log_.last())) {
