@@ -259,6 +259,8 @@ void CauseCheckers::CheckOutcome(Time at, uint32_t client, const v1::Command& co
 void CauseCheckers::CheckLongestLease(const ProcessStep& step) {
   constexpr Duration kHolderWeight = 8;                  // A session that holds a lock counts as eight [D-120].
   constexpr Duration kLeaseUnderLoadMax = 60 * kSecond;  // [D-25]
+  // The replay of entries follows only one side of a fork, but a restore may continue the other.
+  most_sessions_ = std::max(most_sessions_, step.server->cell->session_count());
   if (step.server->lease_max <= longest_lease_) return;
   longest_lease_ = step.server->lease_max;
 
