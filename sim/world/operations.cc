@@ -31,12 +31,13 @@ void World::AddApplications(const MakeApplication& application) {
     operations[std::stoul(operation.client().substr(1))].push_back(&operation);
     if (IsLoop(operation)) ++loops;
   }
+  const uint64_t rounds = kOperationsMax / std::max<uint64_t>(loops, 1);
   for (uint32_t number = 1; number <= plan_.clients(); ++number) {
     Host& host = *hosts_[replicas_ + number - 1];
     std::vector<const v1::Operation*>& mine = operations[number];
     std::stable_sort(mine.begin(), mine.end(), [](const auto* a, const auto* b) { return RankInList(*a) < RankInList(*b); });
     for (size_t i = 0; i < mine.size() && IsLoop(*mine[i]); ++i) {
-      host.load.loops.push_back({.planned = mine[i], .round = *mine[i], .rounds_left = kOperationsMax / loops});
+      host.load.loops.push_back({.planned = mine[i], .round = *mine[i], .rounds_left = rounds});
     }
     for (size_t i = 0; i < host.load.loops.size(); ++i) mine[i] = &host.load.loops[i].round;
     host.actor = application == nullptr
