@@ -70,8 +70,8 @@ demo: build
 picture: setup build
 	@tools/demo catch_a_bug take_picture
 	@tools/browser/gallery
-	@bin/bramah sim compare --plan testdata/plans/flaky_follower.plan --seeds 0..100 --vary no_pre_vote=false,true --html bin/compare.html
-	@tools/browser/screenshot bin/compare.html docs/compare.png 460
+	@bin/bramah sim compare --plan testdata/plans/flaky_follower.plan --seeds 0..100 --vary pre_vote=true,false --html bin/compare.html
+	@tools/browser/screenshot bin/compare.html docs/compare.png 510
 
 test:
 	@tools/setup tools/packages.txt tools/check_packages.txt
