@@ -71,7 +71,7 @@ picture: setup build
 	@tools/demo catch_a_bug take_picture
 	@tools/browser/gallery
 	@bin/bramah sim compare --plan testdata/plans/flaky_follower.plan --seeds 0..100 --vary pre_vote=true,false --html bin/compare.html
-	@tools/browser/screenshot bin/compare.html docs/compare.png 510
+	@tools/browser/screenshot bin/compare.html docs/compare.png 502
 
 test:
 	@tools/setup tools/packages.txt tools/check_packages.txt
