@@ -148,8 +148,8 @@ TEST_F(ComparedDimensionsTest, TheCsvFileEndsWithThePeriodAndTheDimensions) {
               testing::EndsWith(
                   R"(syncs_per_call,calls_per_second,failed_calls_per_second,)"
                   R"(measured_since_seconds,measured_until_seconds,"delay_ms","'=master")"));
-  EXPECT_THAT(lines[1], testing::EndsWith(R"(,100,1,3,1500,"'@r1")"));
-  EXPECT_THAT(lines[2], testing::EndsWith(",100,1,3,,"));
+  EXPECT_THAT(lines[1], testing::EndsWith(R"(,100,0,1,3,1500,"'@r1")"));
+  EXPECT_THAT(lines[2], testing::EndsWith(",100,0,1,3,,"));
 }
 
 TEST_F(ComparedDimensionsTest, NumbersLieOnANumericAxisInTheirOrder) {
