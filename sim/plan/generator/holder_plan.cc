@@ -1,8 +1,9 @@
-// Generates three situations that could wrongly take a lock from its holder, or give the lock a second holder:
+// Generates four situations that could wrongly take a lock from its holder, or give the lock a second holder:
 //
 //   - An outage is shorter than the holder's lease, so the session should survive it.
 //   - The name resolver is slow, down or wrong during a failover, so a client depends on the addresses that it remembers [D-121].
 //   - A restore drill runs at an address that clients still dial, so they could take it for their cell's successor [D-100].
+//   - A lock's node is removed while its holder has lapsed, and the next master renews that holder's session.
 #include <algorithm>
 #include <string>
 
@@ -10,13 +11,14 @@
 #include "sim/plan/generator/profile_parts.h"
 #include "sim/plan/generator/settings.h"
 #include "sim/plan/quorums.h"
+#include "sim/plan/regions.h"
 #include "sim/plan/timing.h"
 
 namespace bramah::sim {
 namespace {
 
 // Entities of Stream::kHolders.
-enum HolderDraw : uint8_t { kOutageDraw, kResolverDraw, kDrillDraw };
+enum HolderDraw : uint8_t { kOutageDraw, kResolverDraw, kDrillDraw, kRemovalDraw };
 
 // The pauses come first, so that a plan can leave them out of the draw.
 enum class HolderOutage : uint8_t { kClientsPause, kReplicasPause, kPartition, kMasterReboots, kMasterStaysDown };
@@ -108,6 +110,41 @@ void AddDrill(v1::Plan& plan) {
   if (leaves_at + away < plan.duration_ns()) AddTimedFault(plan, v1::Fault::CRASH_PROCESS, "r*", leaves_at, away);
 }
 
+// A holder is cut off from `cut_at` on, so a rival's removal of its lock's node waits until it has lapsed. The end of the
+// holder's session has to wait longer: that takes along a file whose lock the rival holds, and the master does not hear the rival
+// give it up. Then the master dies. `gap` is enough time for one operation.
+void RemoveLockOfLapsedHolder(Time cut_at, Duration gap, v1::Plan& plan) {
+  // They are the last two clients. The holder has the even number, so it chooses no lease of its own.
+  const uint32_t odd = plan.clients() % 2;
+  const std::string holder = absl::StrCat("c", plan.clients() - odd);
+  const std::string rival = absl::StrCat("c", plan.clients() - 1 + odd);
+  const Time end = plan.duration_ns();
+  const auto add = [&](v1::Operation::Kind kind, const std::string& client, const char* path, Time at) {
+    v1::Operation& operation = *plan.add_operation();
+    operation.set_kind(kind);
+    operation.set_client(client);
+    operation.set_path(path);
+    operation.set_at_ns(at);
+    if (kind != v1::Operation::REMOVE) operation.set_hold_ns(end - at + TimingOf(plan).lease);
+  };
+  // The application makes a file that its session owns if these bits of the operation's time are set.
+  constexpr Time kOwnedBits = 3;
+  add(v1::Operation::EPHEMERAL, holder, "/owned", (cut_at - 2 * gap) | kOwnedBits);
+  add(v1::Operation::LOCK, holder, "/removed", (cut_at - 2 * gap) & ~kOwnedBits);
+  add(v1::Operation::LOCK, rival, "/owned", cut_at - gap);
+  add(v1::Operation::REMOVE, rival, "/removed", cut_at);
+  add(v1::Operation::LOCK, rival, "/removed", end - 1);
+  AddLinkFault(plan, v1::Fault::CUT, holder, "r*", cut_at, end - cut_at).set_both_ways(true);
+
+  v1::Trigger lapse;
+  lapse.set_event("SessionClosing");
+  lapse.set_since_ns(cut_at + TimingOf(plan).margin_min);
+  lapse.set_ordinal(1);
+  *AddLinkFault(plan, v1::Fault::CUT, rival, "r*", /*at=*/0, gap).mutable_on() = lapse;
+  lapse.set_after_ns(gap / 2);
+  *AddTriggeredFault(plan, v1::Fault::CRASH_PROCESS, "", gap).mutable_on() = lapse;
+}
+
 }  // namespace
 
 void AddHolderStories(v1::Plan& plan) {
@@ -115,6 +152,19 @@ void AddHolderStories(v1::Plan& plan) {
   AddShortOutage(plan);
   AddResolverTrouble(plan);
   AddDrill(plan);
+}
+
+void AddRemovalInLapse(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kHolders, kRemovalDraw);
+  if (!dice.Hit(600'000) || plan.clients() < 3 || plan.proxies() > 0 || HasStranger(plan)) return;
+  if (std::ranges::any_of(plan.fault(), IsOfOperator, &v1::Fault::kind)) return;  // An operator's story needs all its steps.
+  const Duration gap = 8 * (plan.network().delay_max_ns() + LongestLinkDelay(plan) + plan.disk().sync_max_ns());
+  const Time cut_at = plan.duration_ns() - TimingOf(plan).lease * 9 / 8 - gap;
+  if (cut_at - 2 * gap < plan.duration_ns() / 4) return;
+  plan.clear_fault();
+  // The story's two clients get no workloads, which might end their sessions or use up their handles.
+  for (v1::Workload& workload : *plan.mutable_workload()) workload.set_clients(std::min(workload.clients(), plan.clients() - 2));
+  RemoveLockOfLapsedHolder(cut_at, gap, plan);
 }
 
 }  // namespace bramah::sim

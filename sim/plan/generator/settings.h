@@ -252,6 +252,9 @@ void AddMemberChanges(const Settings& settings, v1::Plan& plan);
 
 // holder_plan.cc. A short outage under a held lock, trouble with the resolver, and a restore drill. After all other faults.
 void AddHolderStories(v1::Plan& plan);
+// Replaces the faults of some quiet plans by the removal of a lock whose holder has lapsed, and a failover. Other faults would
+// mostly spoil that story. The plan must have its regions already.
+void AddRemovalInLapse(v1::Plan& plan);
 
 // disk_plan.cc. Small volumes, backlogs and damage in service. After all workloads and faults.
 void AddDiskStories(const Settings& settings, bool quiet, v1::Plan& plan);
