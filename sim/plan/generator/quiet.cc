@@ -286,9 +286,14 @@ void SilenceParkedClient(v1::Plan& plan) {
 
   // This client and those after it get no workloads, because the master soon recalls a parked session that has work.
   for (v1::Workload& workload : *plan.mutable_workload()) workload.set_clients(std::min(workload.clients(), client - 1));
-  v1::Fault& pause = AddTriggeredFault(plan, v1::Fault::PAUSE, "c" + std::to_string(client), 2 * TimingOf(plan).lease);
+  const std::string name = "c" + std::to_string(client);
+  v1::Fault& pause = AddTriggeredFault(plan, v1::Fault::PAUSE, name, 2 * TimingOf(plan).lease);
   pause.mutable_on()->set_probe("kKeepAliveAbsorbed");
   pause.mutable_on()->set_since_ns(plan.duration_ns() / 4);
+  if (plan.fault_size() == kQuietFaultsMax || HasStranger(plan)) return;
+
+  // The cut keeps the client at a proxy. If it starts before its proxy serves, it would otherwise stay with the replicas.
+  AddLinkFault(plan, v1::Fault::CUT, name, "r*", /*at=*/0, plan.duration_ns());
 }
 
 }  // namespace bramah::sim
