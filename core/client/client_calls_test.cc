@@ -150,6 +150,23 @@ TEST(ClientCalls, UnansweredCallsAreSentAgainUnchangedUntilAnswered) {
   EXPECT_EQ(h.Requests(v1::SET_CONTENTS).size(), 3u);
 }
 
+TEST(ClientCalls, AWriteIsSentAgainOnlyWhenTheAnswersToEarlierOnesHaveStopped) {
+  for (const bool answers_earlier : {true, false}) {
+    Harness h;
+    h.OpenSession();
+    const HandleId a = h.OpenHandle("/a");
+    const HandleId b = h.OpenHandle("/b");
+    h.Call(v1::SET_CONTENTS, a);
+    h.Call(v1::SET_CONTENTS, b);
+    h.Run(900 * kMillisecond);
+    h.Reply(h.Requests(v1::SET_CONTENTS)[answers_earlier ? 0 : 1], v1::OK);
+    h.Run(490 * kMillisecond);
+    EXPECT_EQ(h.Requests(v1::SET_CONTENTS).size(), answers_earlier ? 2u : 3u);
+    h.Run(20 * kMillisecond);
+    EXPECT_EQ(h.Requests(v1::SET_CONTENTS).size(), 3u);
+  }
+}
+
 TEST(ClientCalls, AWrongEpochIsAdoptedAndEverythingSentAgainInIt) {
   Harness h;
   h.OpenSession();

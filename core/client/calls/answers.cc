@@ -13,6 +13,7 @@ void Calls::OnOutcome(const Context& context, uint64_t id, const v1::Outcome& ou
   if (at == calls_.end() || (at->second.stage != Stage::kIssued && at->second.stage != Stage::kQueued)) return;
   const v1::Command& command = at->second.command;
   const bool acquire = command.kind() == v1::ACQUIRE;
+  if (command.seq() != 0) last_answered_ = {.seq = command.seq(), .sent = at->second.last_sent, .at = context.now};
   SettleReads(at->second);
   if (outcome.code() == v1::QUEUED) {
     if (!acquire || command.try_only()) return;

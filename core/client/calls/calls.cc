@@ -455,7 +455,8 @@ void Calls::Resend(const Context& context) {
   }
 }
 
-// A copy of a large request would only queue up behind it.
+// A copy of a large request would only queue up behind it. So would a copy of a write that waits behind earlier ones, and the
+// master would log that copy too.
 void Calls::Retry(const Context& context) {
   if (context.now < retry_at_) return;
   retry_at_ = kNever;
@@ -464,7 +465,9 @@ void Calls::Retry(const Context& context) {
     if (!pending.unanswered()) continue;
     const Duration sending = static_cast<Duration>(pending.command.ByteSizeLong() >> 14) * kSecond / 4;  // at 64 KiB/s
     sending_time_ = std::max(sending_time_, sending);
-    const Time due = pending.last_sent + config_->keepalive_retry + sending;
+    Time due = pending.last_sent + config_->keepalive_retry + sending;
+    const bool is_behind = last_answered_.seq < pending.command.seq() && last_answered_.sent <= pending.last_sent;
+    if (is_behind && context.now >= due) due = last_answered_.at + config_->keepalive_retry / 2;
     if (context.now >= due) {
       Transmit(context, id, pending);
     } else {

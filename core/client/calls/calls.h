@@ -92,7 +92,7 @@ class Calls {
   void Begin() { seqs_.Begin(); }
   // Sends everything issued again: there is a new stream or a new epoch.
   void Resend(const Context& context);
-  // Sends again what has waited for keepalive_retry.
+  // Sends again what has waited for keepalive_retry. A write waits on while the master is answering earlier ones [D-65].
   void Retry(const Context& context);
   // How long the largest unanswered request takes on a slow link, as of the last Retry; 0 below 16 KiB.
   Duration sending_time() const { return sending_time_; }
@@ -290,6 +290,12 @@ class Calls {
   uint64_t end_id_ = 0;   // END_SESSION, while it is unanswered
   Time retry_at_ = kNever;
   Duration sending_time_ = 0;
+  // The latest write that the master has answered, with the times of its last transmission and of the answer.
+  struct {
+    uint64_t seq = UINT64_MAX;
+    Time sent = 0;
+    Time at = 0;
+  } last_answered_;
 };
 
 }  // namespace bramah::client

@@ -136,6 +136,13 @@ TEST_F(MeasuredRunTest, AWorkloadRunsFromItsSinceToItsUntil) {
   }
 }
 
+// The master's interface carries 125 writes per second to two followers, so each of 200 waits for longer than a client's retry.
+TEST_F(MeasuredRunTest, ALongQueueOfWritesDoesNotLowerTheThroughput) {
+  Run("duration_ns: 10000000000 measure { since_ns: 6000000000 } network { interface_bytes_per_second: 1000000 } "
+      "workload { kind: SET clients: 1 prefix: 'f' bytes: 4000 at_path: true in_flight: 200 }");
+  EXPECT_GE(Count("calls_succeeded"), 4 * 125 * 9 / 10);
+}
+
 // Little's law says that the number in the system is the throughput times the mean latency.
 TEST_F(MeasuredRunTest, AClosedLoopObeysLittlesLaw) {
   for (const int64_t in_flight : {1, 16}) {
