@@ -54,6 +54,18 @@ void CallChecker::Delivered(ProcessId from, ProcessId client, const Message& mes
     wait.moved_at = world_.now();
 }
 
+// A Ping has half of the stall time for its answer. On a slower link the client gives up live connections, and its request
+// waits anew for the rate limiter, for up to a second.
+void CallChecker::Stepped(ProcessId client, const Effects& effects) {
+  for (const Effects::Ref ref : effects.ops()) {
+    const bool gives_up = ref.op == Effects::Op::kClose && effects.close(ref).why == CloseReason::kStalled;
+    if (!gives_up || LimitsOf(world_.plan()).request_rate == 0) continue;
+    const std::optional<ProcessId> leader = LeaderOf(world_);
+    const Duration ping_time = MakeClientConfig(world_.plan(), client - world_.replicas() + 1).stall / 2;
+    if (leader.has_value() && world_.links().LongestRoundTrip(client, *leader) > ping_time) ++Of(client).wait.places_lost;
+  }
+}
+
 void CallChecker::Rechecked(SessionId session) {
   for (ProcessId client = world_.replicas(); client < world_.processes(); ++client) {
     const client::ClientView* const view = ClientAt(world_, client);
@@ -214,6 +226,8 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
     return reporter_->NotJudged(checker, "the call waits behind other writes of its client, which the master answers");
   if (overdue <= wait.moved_at - wait.since)
     return reporter_->NotJudged(checker, "the call waits at a proxy behind other requests of its client, which are answered");
+  if (overdue <= wait.places_lost * kSecond)
+    return reporter_->NotJudged(checker, "a slow link makes the client reconnect while its call waits for the rate limit");
   reporter_->Judged(checker);
   const Wait late = std::exchange(wait, Wait());
   reporter_->Report(

@@ -32,6 +32,8 @@ class CallChecker {
   void Answered(ProcessId client, CallId call);
   // Each page of a listing has its own deadline. The refusal of a full replica is a response, which cause.refusal judges.
   void Delivered(ProcessId from, ProcessId client, const Message& message);
+  // Counts the connections that the client gives up as silent, in a plan with a rate limit.
+  void Stepped(ProcessId client, const Effects& effects);
   void Crashed(ProcessId client) { Of(client) = {}; }
   // A command of the session was overtaken by other entries, and goes through the log again.
   void Rechecked(SessionId session);
@@ -55,6 +57,7 @@ class CallChecker {
     size_t ahead_max = 0;   // The client had made so many calls when it began.
     std::set<uint64_t> ahead = {};  // A proxy has answered the requests with these ids since, which may have been queued first.
     Time moved_at = 0;              // When the latest of them was answered.
+    int64_t places_lost = 0;        // So often a slow link has cost the call its place at the rate limiter.
   };
 
   struct Unanswered {

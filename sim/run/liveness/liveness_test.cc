@@ -342,6 +342,30 @@ TEST_F(CallAtProxyTest, MayWaitBehindAsManyRequestsAsItsClientHadMade) {
 
 TEST_F(CallAtProxyTest, MayNotWaitBehindASecondCopyOfARequest) { EXPECT_EQ(ResponsesUntilReport({1, 1, 1, 1}), 2U); }
 
+// The client's call is never answered. Its Pings have 160 ms.
+class ReconnectingClientTest : public LivenessTest {
+ protected:
+  // Returns whether the call is reported within 30 s, if the client gives up 30 connections at first.
+  bool IsReported(uint32_t request_rate, Duration delay) {
+    Run(0, NoRequests, "fault { kind: SLOW_LINK from: 'c1' to: 'r*' both_ways: true amount: " + std::to_string(delay) + " }");
+    plan_.mutable_knobs()->set_request_rate(request_rate);
+    EXPECT_EQ(WatchUntil(5 * kSecond), "");
+    Effects closes;
+    closes.Close(ConnId(1), CloseReason::kStalled);
+    for (int i = 0; i < 30; ++i) calls_->Stepped(/*client=*/3, closes);
+    return !WatchUntil(30 * kSecond).empty();
+  }
+};
+
+TEST_F(ReconnectingClientTest, MayWaitASecondForEachConnectionOnASlowLinkWithARateLimit) {
+  EXPECT_FALSE(IsReported(/*request_rate=*/6, 90 * kMillisecond));
+  EXPECT_NE(WatchUntil(59 * kSecond).find("is not answered"), std::string::npos);
+}
+
+TEST_F(ReconnectingClientTest, MayNotWaitOnAQuickLink) { EXPECT_TRUE(IsReported(/*request_rate=*/6, 70 * kMillisecond)); }
+
+TEST_F(ReconnectingClientTest, MayNotWaitWithoutARateLimit) { EXPECT_TRUE(IsReported(/*request_rate=*/0, 90 * kMillisecond)); }
+
 TEST_F(LivenessTest, AClientThatIsCutOffMayWait) {
   Run(0, NoRequests, R"(fault { kind: CUT from: "r*" to: "c1" })");
   EXPECT_EQ(WatchUntil(30 * kSecond), "");

@@ -56,7 +56,8 @@ std::optional<Obstacle> FindEndingSession(const World& world, ProcessId client) 
 }  // namespace
 
 void LivenessPhase::Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects& effects) {
-  if (!world_.IsReplica(process)) return;
+  if (world_.IsStranger(process)) return;
+  if (!world_.IsReplica(process)) return calls_.Stepped(process, effects);
   if (calm_.has_value()) ReportIf(calm_->Happened(at, effects.events()));
   if (maintenance_.has_value()) ReportIf(maintenance_->Happened(at, effects.events()));
   for (const CoreEvent& event : effects.events()) {
