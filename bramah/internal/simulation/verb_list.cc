@@ -136,7 +136,7 @@ int RunList(const Context& context, const std::string& only) {
     if (!titled && only != topic) continue;
     if (titled && !context.json) absl::PrintF("%s%s:\n", json.empty() ? "" : "\n", topic);
     for (const auto& [id, meaning] : list()) {
-      if (!context.json) absl::PrintF("%s%-28s%s\n", titled ? "  " : "", id, meaning);
+      if (!context.json) absl::PrintF("%s%-27s %s\n", titled ? "  " : "", id, meaning);
       json[topic].push_back({{"id", id}, {"meaning", meaning}});
     }
   }

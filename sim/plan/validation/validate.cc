@@ -355,7 +355,8 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Most(operation.in_pod(), operation.joins() != 0 ? plan.replicas() : 0, at(".in_pod"));
   bad.Most(operation.successor(), operation.kind() == v1::Operation::TRANSFER ? plan.replicas() : 0, at(".successor"));
   const bool members = operation.joins() != 0 || operation.leaves() != 0 || operation.moves() != 0;
-  bad.Need(members == (operation.kind() == v1::Operation::CHANGE_MEMBERS), at(".joins"), "or leaves applies only to CHANGE_MEMBERS");
+  bad.Need(members == (operation.kind() == v1::Operation::CHANGE_MEMBERS), at(""),
+           members ? "joins, leaves and moves apply only to CHANGE_MEMBERS" : "CHANGE_MEMBERS needs joins, leaves or moves");
 }
 
 void CheckPrograms(const v1::Plan& plan, Complaints& bad) {

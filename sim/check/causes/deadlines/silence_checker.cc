@@ -34,7 +34,7 @@ void SilenceChecker::RestartAfterPause(const ProcessStep& step, const TimerFired
   const bool was_paused = resumed_ || (timer != nullptr && timer->late > 0);
   resumed_ = false;
   if (!was_paused || silences_.empty()) return;
-  step.NotJudged("cause.timeout", "the process was paused while its connection was silent");
+  step.NotJudged("cause.timeout", "the process was paused or overloaded while its connection was silent");
   for (auto& [conn, silence] : silences_) silence.since = step.local;
 }
 
