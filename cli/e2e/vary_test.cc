@@ -77,6 +77,10 @@ TEST_F(VaryTest, ABadComparisonIsRefusedBeforeAnySeedRuns) {
   for (const auto& [words, cause] : {std::pair("a.plan --vary ''", "it is empty"),
                                      {"a.plan --vary replicas=3,0", "cannot take replicas=0"},
                                      {"a.plan --vary workload.1.rate=1,2", "it has only workload.0"},
+                                     {"a.plan --vary rate=0,10", "one of every, rate and in_flight, above 0"},
+                                     {"a.plan --vary in_flight=512,513", "513 calls under way, and a session allows 512"},
+                                     {"--vary commit_quorum=0,3", "0 is not in 1.."},
+                                     {"--vary commit_quorum=-1,3", "from 1 to the number of voters"},
                                      {"--vary replicas=3,16", "it takes 1 to 15"},
                                      {"--vary replicas=3,5 --replicas 3", "leave out one"},
                                      {"--vary turns=on,off --set no_turns=on", "both --set and --vary"},
@@ -122,6 +126,32 @@ TEST_F(VaryTest, WhatHasNoEffectCausesOneWarningInJsonToo) {
   const Finished twice = Sim("compare a.plan --seeds 0..1 --vary lease=4s,4s -o json");
   EXPECT_THAT(twice.err, HasSubstr("lease=4s is given twice"));
   EXPECT_THAT(NamesOfVariants(nlohmann::json::parse(twice.out)), ElementsAre("lease=4s", "lease=4s"));
+}
+
+TEST_F(VaryTest, APlanThatWouldMisleadCausesOneWarningAndASoundOneNone) {
+  const std::string far = "duration: 2s replicas: 1 clients: 1 network { link { from: 'a' to: 'a' delay: 1ms } } ";
+  std::ofstream(scratch_ + "/placed.plan") << far << "region { name: 'a' process: ['r1', 'c1'] }";
+  std::ofstream(scratch_ + "/near.plan") << far << "region { name: 'a' process: 'r*' }";
+  std::ofstream(scratch_ + "/fraction.plan") << "duration: 2.5s replicas: 1 cpu { byte: 0.5ns }";
+  std::ofstream(scratch_ + "/unsafe.plan") << "duration: 2s replicas: 3 knobs { commit_quorum: 1 }";
+  for (const auto& [words, cause] :
+       {std::pair("compare placed.plan --seeds 0..1 --vary clients=1,2", "the plan of clients=2 has c2 in no region"),
+        {"plan placed.plan --set replicas=3", "has r2 in no region"},
+        {"plan fraction.plan", "fraction.plan has 0.5ns, which counts as 0s"},
+        {"plan a.plan --set byte=1.9ns", "--set has 1.9ns, which counts as 1ns"},
+        {"compare a.plan --seeds 0..1 --vary byte=2ns,0.0005us", "--vary has 0.0005us, which counts as 0s"},
+        {"run --plan unsafe.plan --seeds 0..1 --set lease=5s", "unsafe.plan has quorums that need not intersect"},
+        {"plan 0 --set election_quorum+commit_quorum=2+4", "has quorums that need not intersect"},
+        {"compare a.plan --seeds 0..1 --vary rate=1,2 --vary workload.0.rate=3,4", "run the same plan"},
+        {"compare a.plan --seeds 0..1 --vary poisson=off,on --vary in_flight=1,2", "run the same plan"}}) {
+    const Finished warned = Sim(absl::StrCat(words, " -o json"));
+    EXPECT_EQ(warned.code, 0) << words;
+    EXPECT_THAT(nlohmann::json::parse(warned.err)["warning"]["message"].get<std::string>(), HasSubstr(cause)) << words;
+  }
+  for (const char* const words : {"plan near.plan --set clients=3 --set byte=2.0ns --set step=1.5us",
+                                  "plan 'b <.plan' --set election_quorum+commit_quorum=3+1"}) {
+    EXPECT_EQ(Sim(words).err, "") << words;
+  }
 }
 
 TEST_F(VaryTest, AReplayCommandNamesAnIgnoredFamilyInQuotes) {

@@ -54,7 +54,7 @@ void AppendPlanFields(const google::protobuf::Descriptor& type, const PlanField&
 // Returns whether `change` chooses when the operations of a workload begin. The three ways exclude each other.
 bool ChoosesArrivals(const Override& change) {
   const ProtoField* const leaf = change.field.leaf();
-  if (leaf->containing_type() != v1::Workload::descriptor() || change.value == 0) return false;
+  if (leaf->containing_type() != v1::Workload::descriptor()) return false;
   return leaf->name() == "every_ns" || leaf->name() == "rate" || leaf->name() == "in_flight";
 }
 

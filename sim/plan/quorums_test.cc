@@ -31,8 +31,10 @@ std::set<std::string> DamagedReplicasOf(const v1::Plan& plan) {
   return damaged;
 }
 
-TEST(PlanQuorumsTest, AQuorumIsAtMostTheNumberOfVoters) {
+TEST(PlanQuorumsTest, AQuorumIsFromOneToTheNumberOfVoters) {
   for (const std::string knob : {"election_quorum", "commit_quorum"}) {
+    EXPECT_EQ(ComplaintAboutFiveReplicas("knobs { " + knob + ": 0 }"),
+              "knobs." + knob + ": 0 is not in 1..5, the number of voters; leave it out for a majority");
     EXPECT_EQ(ComplaintAboutFiveReplicas("knobs { " + knob + ": 1 }"), "");
     EXPECT_EQ(ComplaintAboutFiveReplicas("knobs { " + knob + ": 5 }"), "");
     EXPECT_EQ(ComplaintAboutFiveReplicas("knobs { " + knob + ": 6 }"),

@@ -216,10 +216,6 @@ TEST_F(ExperimentTest, AViolationOfLivenessSaysWhatThePlanItselfHasDoneToCauseIt
               HasSubstr(" is overloaded; lower the load"));
 }
 
-TEST_F(ExperimentTest, ATimeBelowANanosecondIsRefused) {
-  EXPECT_THAT(Run("cpu { byte: 0.9ns }"), HasSubstr("0.9ns would count as 0; the shortest time is 1ns"));
-}
-
 TEST_F(ExperimentTest, OnlyASessionThatEndsAgainstItsClientsWillIsLost) {
   const std::string hold = "operation { kind: LOCK client: 'c2' path: '/l' at: 3s hold: 27s } ";
   ASSERT_EQ(Run(hold + "operation { kind: END_SESSION client: 'c2' at: 5s }"), "ok");

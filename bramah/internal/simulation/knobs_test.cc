@@ -181,7 +181,7 @@ TEST(KnobsTest, ALaterOverrideRemovesThoseThatItReplaces) {
                                                  {"no_turns=true", "turns=true", true},
                                                  {"workload.0.rate=1", "workload.rate=2", true},
                                                  {"every=1s", "in_flight=2", true},
-                                                 {"every=1s", "in_flight=0", false},
+                                                 {"every=1s", "in_flight=0", true},
                                                  {"workload.rate=1", "workload.0.rate=2", false},
                                                  {"workload.0.rate=1", "workload.1.rate=2", false},
                                                  {"fault.on.after=1s", "operation.on.after=1s", false},

@@ -7,12 +7,11 @@
 #include "absl/strings/strip.h"
 #include "bramah/internal/command_line/text.h"
 #include "bramah/internal/simulation/knobs.h"
+#include "bramah/internal/simulation/plan_warnings.h"
 #include "bramah/internal/version/version.h"
 #include "core/base/edit_distance.h"
 #include "net_real/base/input.h"
 #include "sim/check/checker_ids.h"
-#include "sim/plan/regions.h"
-#include "sim/plan/timing.h"
 
 namespace bramah::cli {
 namespace {
@@ -72,11 +71,8 @@ absl::StatusOr<std::optional<Duration>> TakeDuration(std::string_view& text, boo
   if (!quoted && may_be_number && (!absl::ascii_isdigit(value[0]) || ParseNumber(value).has_value())) return std::nullopt;
   const std::string problem = ProblemOfDuration(value, sim::kTimeMax, /*may_be_zero=*/true);
   if (!problem.empty()) return absl::InvalidArgumentError(problem);
-  const Duration duration = ParseDuration(value).value_or(0);
-  const bool is_rounded_away = duration == 0 && value.find_first_of("123456789") != value.npos;
-  if (is_rounded_away) return absl::InvalidArgumentError(std::string(value) + " would count as 0; the shortest time is 1ns");
   text.remove_prefix(begin + token.size());
-  return duration;
+  return ParseDuration(value).value_or(0);
 }
 
 absl::StatusOr<std::string> WithNanoseconds(std::string_view text) {
@@ -146,41 +142,6 @@ absl::Status CompleteWrittenPlan(v1::Plan& plan) {
   return absl::OkStatus();
 }
 
-// A plan with a trace hash was saved from a run, and shrinking may have removed its duration.
-bool LacksDuration(const SimArgs& args, const v1::Plan& plan) {
-  const auto is_duration = [](const sim::Override& change) { return change.field.name() == "duration"; };
-  const bool is_set_later = std::any_of(args.overrides.begin(), args.overrides.end(), is_duration);
-  return plan.duration_ns() == 0 && plan.trace_hash().empty() && !is_set_later;
-}
-
-// Of what is valid, but hardly what its author meant.
-void WarnOfLikelyMistakes(const Context& context, const SimArgs& args, const std::string& path, const v1::Plan& plan) {
-  if (LacksDuration(args, plan)) {
-    Warn(context, path + " has no duration, so its faults and workloads end at time 0", "add one, as in 'duration: 10s'");
-  }
-  const auto is_idle = [](const v1::Workload& workload) { return workload.clients() == 0; };
-  if (std::any_of(plan.workload().begin(), plan.workload().end(), is_idle)) {
-    Warn(context, path + " has a workload without any operation", "set clients in the plan and in the workload");
-  }
-  const auto lacks_unit = [](const v1::Fault& fault) {
-    const bool delays = fault.kind() == v1::Fault::SLOW_LINK || fault.kind() == v1::Fault::SLOW_DISK;
-    const bool slows = fault.kind() == v1::Fault::SLOW_CPU && fault.amount() < kMicrosecond;
-    return (delays || slows) && fault.amount() > 0 && fault.amount() <= 10 * kMicrosecond;
-  };
-  if (plan.full_strength() && std::any_of(plan.fault().begin(), plan.fault().end(), lacks_unit)) {
-    Warn(context, path + " has a delay of 10us or less", "give its amount a unit, as in 'amount: 200ms'");
-  }
-  WarnOfReplicaWithoutRegion(context, path, plan);
-  const Duration message = plan.cpu().step_ns() + 50 * plan.cpu().byte_ns();
-  if (std::max<Duration>(message * plan.replicas(), plan.cpu().accept_ns()) > sim::TimingOf(plan).heartbeat) {
-    Warn(context, path + " has processors that cannot keep up with heartbeats, so liveness may fail",
-         "check the units in cpu, or raise knobs.heartbeat and knobs.election_min");
-  }
-  if (plan.knobs().lease_ns() > 0 && plan.knobs().lease_ns() < plan.knobs().heartbeat_ns()) {
-    Warn(context, path + " has a lease shorter than a heartbeat, so no session can last", "check the unit of knobs.lease");
-  }
-}
-
 }  // namespace
 
 absl::StatusOr<v1::Plan> ParseWrittenPlan(std::string_view text) {
@@ -221,6 +182,7 @@ std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args,
   }
   plan = *std::move(parsed);
   WarnOfLikelyMistakes(context, args, path, plan);
+  WarnOfRoundedTime(context, path, text);
   WarnOfOtherVersion(context, path, IsOtherVersion(writer) ? writer : args.from_version);
   return std::nullopt;
 }
@@ -258,7 +220,8 @@ std::optional<Failure> LoadPlan(const Context& context, const SimArgs& args, v1:
     return UnfitFailure(args, "the plan of " + args.subject, std::string(status.message()));
   WarnOfZeros(context, args.overrides);
   for (const std::string& ratio : sim::BrokenRatios(before, plan)) WarnOfRatio(context, ratio);
-  if (plan.replicas() > before.replicas()) WarnOfReplicaWithoutRegion(context, "the plan of " + args.subject, plan);
+  const bool is_generated = IsSeed(args.subject) && args.plan_file.empty();
+  WarnOfRegionsAndQuorums(context, "the plan of " + args.subject, plan, is_generated ? v1::Plan() : before);
   return std::nullopt;
 }
 
@@ -269,15 +232,18 @@ Failure UnfitFailure(const SimArgs& args, const std::string& plans, const std::s
                       "choose another value, or also set the knobs that it depends on");
 }
 
-void WarnOfRatio(const Context& context, const std::string& ratio) {
-  Warn(context, "the knobs now break a ratio: " + ratio + ", which may cost sessions or liveness", "set both knobs, unless that is the experiment");
-}
-
-void WarnOfReplicaWithoutRegion(const Context& context, const std::string& subject, const v1::Plan& plan) {
-  const std::vector<uint32_t> nowhere = sim::RegionMap(plan).ProcessesIn("");
-  if (nowhere.empty() || nowhere.front() >= plan.replicas() || plan.network().link().empty()) return;
-  Warn(context, subject + " has " + sim::ProcessNameOf(plan, nowhere.front()) + " in no region, so it is near all processes",
-       "list each replica in a region");
+void WarnOfRoundedTime(const Context& context, const std::string& subject, std::string_view text) {
+  while (!text.empty()) {
+    const std::string_view token = text.substr(0, TokenLength(text));
+    text.remove_prefix(token.size());
+    if (!absl::ascii_isdigit(token[0])) continue;
+    const bool has_fraction = token.find_first_of("123456789", token.find('.')) != token.npos;
+    if (!has_fraction || !ProblemOfDuration(token, sim::kTimeMax, /*may_be_zero=*/true).empty()) continue;
+    const Duration duration = ParseDuration(token).value_or(0);
+    if (duration != 0 && !token.ends_with("ns")) continue;
+    return Warn(context, subject + " has " + std::string(token) + ", which counts as " + FormatDuration(duration),
+                "use whole nanoseconds");
+  }
 }
 
 std::string PlanFileText(const v1::Plan& plan) {

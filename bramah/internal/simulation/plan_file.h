@@ -27,10 +27,8 @@ std::optional<Failure> LoadPlan(const Context& context, const SimArgs& args, v1:
 
 // Says that `plans`, such as "the plan of 7", cannot take the values of --set.
 Failure UnfitFailure(const SimArgs& args, const std::string& plans, const std::string& why);
-// `ratio` comes from sim::BrokenRatios.
-void WarnOfRatio(const Context& context, const std::string& ratio);
-// Warns if `plan` has links between regions, and a replica that none of them delays. `subject` names the plan.
-void WarnOfReplicaWithoutRegion(const Context& context, const std::string& subject, const v1::Plan& plan);
+// Warns of the first time in `text` that loses a fraction of a nanosecond. `subject` names the plan file or the option.
+void WarnOfRoundedTime(const Context& context, const std::string& subject, std::string_view text);
 
 // The contents of a plan file. It names this program's version in a comment, which earlier releases can read too.
 std::string PlanFileText(const v1::Plan& plan);

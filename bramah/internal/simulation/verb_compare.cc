@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdint>
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
@@ -32,6 +33,7 @@
 #include "bramah/internal/simulation/progress_line.h"
 #include "bramah/internal/simulation/verb_run.h"
 #include "bramah/internal/simulation/verbs.h"
+#include "core/base/hash.h"
 
 namespace bramah::cli {
 namespace {
@@ -139,6 +141,19 @@ std::optional<Failure> PlanCampaigns(const CompareArgs& args, const std::vector<
   return std::nullopt;
 }
 
+// Warns of the first two variants that turn a plan file into the same plan, as when one --vary overrides the other.
+void WarnOfEqualVariants(const Context& context, const std::vector<RunArgs>& campaigns) {
+  std::map<uint64_t, std::string> titles;  // By the hash of the plan.
+  for (const RunArgs& campaign : campaigns) {
+    std::optional<v1::Plan> plan = campaign.plan;
+    if (!plan.has_value()) continue;
+    sim::ApplyOverrides(campaign.sim.overrides, *plan).IgnoreError();  // CheckCampaign has accepted them.
+    const std::string& first = titles.emplace(Hash64(plan->SerializeAsString()), campaign.title).first->second;
+    if (first == campaign.title) continue;
+    return Warn(context, first + " and " + campaign.title + " run the same plan", "check whether one value overrides another");
+  }
+}
+
 // Gives the campaigns their plans, and checks them all. A plan file is read only once, because it may be a pipe.
 std::optional<Failure> PrepareCampaigns(const Context& context, std::vector<RunArgs>& campaigns) {
   std::map<std::string, v1::Plan> plans;
@@ -151,6 +166,7 @@ std::optional<Failure> PrepareCampaigns(const Context& context, std::vector<RunA
     if (!file.empty()) campaign.plan = plans[file];
     if (auto failure = CheckCampaign(context, campaign, warned)) return failure;
   }
+  WarnOfEqualVariants(context, campaigns);
   return std::nullopt;
 }
 

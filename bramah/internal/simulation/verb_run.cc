@@ -20,6 +20,7 @@
 #include "bramah/internal/simulation/campaign_checks.h"
 #include "bramah/internal/simulation/knobs.h"
 #include "bramah/internal/simulation/plan_file.h"
+#include "bramah/internal/simulation/plan_warnings.h"
 #include "bramah/internal/simulation/progress_line.h"
 #include "bramah/internal/simulation/verbs.h"
 #include "bramah/internal/version/version.h"
@@ -117,6 +118,7 @@ class SweepRun {
     constexpr uint64_t kTriedMax = 200;
     if (args_.sim.overrides.empty()) return std::nullopt;
     const SeedSet& seeds = shard_.header.seeds;
+    const std::string title = args_.title.empty() ? "" : " of " + args_.title;
     std::map<std::string, uint64_t> broken;
     absl::Status unfit;
     uint64_t tried = 0;
@@ -127,17 +129,14 @@ class SweepRun {
       v1::Plan after = *before;
       const absl::Status status = sim::ApplyOverrides(args_.sim.overrides, after);
       unfit.Update(status);
-      fits = fits || status.ok();
       if (!status.ok()) continue;
+      if (!fits) WarnOfRegionsAndQuorums(context_, "the plan" + title, after, given_.value_or(v1::Plan()));
+      fits = true;
       for (const std::string& ratio : sim::BrokenRatios(*before, after)) ++broken[ratio];
-      if (tried == 0 && after.replicas() > before->replicas()) {
-        WarnOfReplicaWithoutRegion(context_, absl::StrCat("the plan with ", after.replicas(), " replicas"), after);
-      }
     }
     const std::string sample = "the first " + CountWithNoun(tried, "seed");
     const std::string plans = given_.has_value() ? "the plan " + args_.sim.plan_file : sample;
     if (!fits) return UnfitFailure(args_.sim, plans, std::string(unfit.message()));
-    const std::string title = args_.title.empty() ? "" : " of " + args_.title;
     for (const auto& [ratio, count] : broken)
       WarnOfRatio(context_, given_.has_value() ? ratio + title : absl::StrCat(ratio, " in ", count, " of ", sample, title));
     return std::nullopt;

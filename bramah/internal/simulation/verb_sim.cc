@@ -18,6 +18,16 @@ int RunPlanVerb(const Context& context, const SimArgs& args) {
   return net_real::kExitOk;
 }
 
+// Gives the warnings that need the texts of --set and --vary as they were typed.
+void WarnOfSettings(const Context& context, const CLI::App& verb) {
+  WarnOfRepeatedSet(context, verb);
+  for (const char* const name : {"--set", "--vary"}) {
+    const CLI::Option* const option = verb.get_option_no_throw(name);
+    if (option == nullptr) continue;
+    for (const std::string& text : option->results()) WarnOfRoundedTime(context, name, text);
+  }
+}
+
 }  // namespace
 
 void AddSimulatorVerbs(CLI::App& sim, Context& context, const SimArgs& defaults) {
@@ -34,10 +44,10 @@ void AddSimulatorVerbs(CLI::App& sim, Context& context, const SimArgs& defaults)
     context.run = [args, &context] { return RunPlanVerb(context, *args); };
   });
   AddSimListVerbs(sim, context);
-  // This callback follows that of the subcommand. The warning waits for `run`, because only then is the output format known.
+  // This callback follows that of the subcommand. The warnings wait for `run`, because only then is the output format known.
   sim.callback([&sim, &context] {
     context.run = [&sim, &context, run = context.run] {
-      WarnOfRepeatedSet(context, *sim.get_subcommands().front());
+      WarnOfSettings(context, *sim.get_subcommands().front());
       return run();
     };
   });

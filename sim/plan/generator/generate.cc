@@ -19,10 +19,8 @@ void SetFixed(const PlanOptions& options, v1::Plan& plan) {
   if (options.clients) plan.set_clients(*options.clients);
   if (options.quorum_reads) plan.mutable_knobs()->set_quorum_reads(*options.quorum_reads);
   if (options.durability) plan.mutable_knobs()->set_durability(*options.durability);
-  if (SetsQuorums(options)) {
-    plan.mutable_knobs()->set_election_quorum(options.election_quorum);
-    plan.mutable_knobs()->set_commit_quorum(options.commit_quorum);
-  }
+  if (options.election_quorum != 0) plan.mutable_knobs()->set_election_quorum(options.election_quorum);
+  if (options.commit_quorum != 0) plan.mutable_knobs()->set_commit_quorum(options.commit_quorum);
   plan.set_held_to_always(options.held_to_always);
   if (options.service != 0) plan.set_clients(options.service);
   for (v1::Workload& workload : *plan.mutable_workload()) workload.set_clients(std::min(workload.clients(), plan.clients()));

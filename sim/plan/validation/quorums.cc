@@ -9,7 +9,8 @@ namespace bramah::sim {
 namespace {
 
 void CheckQuorumSize(uint32_t size, uint32_t voters, const char* field, Complaints& bad) {
-  bad.Need(size <= voters, field, size, " is not in 1..", voters, ", the number of voters; lower it, or add replicas");
+  const char* const remedy = size == 0 ? "leave it out for a majority" : "lower it, or add replicas";
+  bad.Need(size >= 1 && size <= voters, field, size, " is not in 1..", voters, ", the number of voters; ", remedy);
 }
 
 // A size counts the voters of one configuration, and says nothing of how it meets the quorums of the next.
@@ -38,10 +39,10 @@ void CheckFixedMembers(const v1::Plan& plan, Complaints& bad) {
 }  // namespace
 
 void CheckQuorums(const v1::Plan& plan, Complaints& bad) {
-  if (!SetsQuorums(plan)) return;
-  CheckQuorumSize(plan.knobs().election_quorum(), FoundersOf(plan), "knobs.election_quorum", bad);
-  CheckQuorumSize(plan.knobs().commit_quorum(), FoundersOf(plan), "knobs.commit_quorum", bad);
-  CheckFixedMembers(plan, bad);
+  const v1::Knobs& knobs = plan.knobs();
+  if (knobs.has_election_quorum()) CheckQuorumSize(knobs.election_quorum(), FoundersOf(plan), "knobs.election_quorum", bad);
+  if (knobs.has_commit_quorum()) CheckQuorumSize(knobs.commit_quorum(), FoundersOf(plan), "knobs.commit_quorum", bad);
+  if (SetsQuorums(plan)) CheckFixedMembers(plan, bad);
 }
 
 }  // namespace bramah::sim

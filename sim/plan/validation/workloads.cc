@@ -10,7 +10,8 @@
 namespace bramah::sim {
 namespace {
 
-constexpr uint32_t kInFlightMax = 10'000;
+// A session refuses further calls at once, so more loops would only spin.
+constexpr uint64_t kInFlightMax = 512;
 constexpr uint32_t kPathsMax = 1'000'000;
 constexpr Duration kDistanceMin = kMicrosecond;
 
@@ -27,17 +28,29 @@ void CheckPeriod(const v1::Plan& plan, Time since, Time until, const Field& sinc
            TimeText(plan.duration_ns()));
 }
 
+// Returns how many operations the closed loops keep under way at the first client, which takes part in every workload.
+uint64_t InFlightAt(const v1::Plan& plan, Time at) {
+  uint64_t sum = 0;
+  for (const v1::Workload& workload : plan.workload()) {
+    const bool runs = workload.since_ns() <= at && (workload.until_ns() == 0 || at < workload.until_ns());
+    if (runs) sum += workload.in_flight();
+  }
+  return sum;
+}
+
 void CheckArrivals(const v1::Plan& plan, int i, Complaints& bad) {
   const v1::Workload& workload = plan.workload(i);
   const auto at = [i](const char* name) { return Field("workload", i, name); };
   const bool closed = workload.in_flight() != 0;
   const int ways = int{workload.every_ns() != 0} + int{workload.rate() != 0} + int{closed};
-  bad.Need(ways == 1, at(""), "needs exactly one of every, rate and in_flight");
+  bad.Need(ways == 1, at(""), "needs exactly one of every, rate and in_flight, above 0");
   const bool in_range = workload.every_ns() >= kDistanceMin && workload.every_ns() <= kTimeMax;
   bad.Need(workload.every_ns() == 0 || in_range, at(".every_ns"), workload.every_ns(), " is not in ", kDistanceMin, "..",
            kTimeMax);
   bad.Most(workload.rate(), kSecond / kDistanceMin, at(".rate"));
-  bad.Most(workload.in_flight(), kInFlightMax, at(".in_flight"));
+  const uint64_t in_flight = closed ? InFlightAt(plan, workload.since_ns()) : 0;
+  bad.Need(in_flight <= kInFlightMax, at(".in_flight"), "a client would have ", in_flight,
+           " calls under way, and a session allows ", kInFlightMax, "; lower it, and add clients");
   bad.Need(!closed || !workload.poisson(), at(".poisson"),
            "a closed loop has no arrivals; use every or rate instead of in_flight");
   bad.Need(!closed || MayRepeat(workload.kind()), at(".in_flight"), "applies only to operations of native clients on nodes");

@@ -88,6 +88,7 @@ std::optional<sim::Override> OverrideOfWord(const sim::PlanField& field, const s
 std::string RangeOfField(const sim::PlanField& field, const std::string& word) {
   std::string durations = "a duration with its unit, from 0s to " + FormatDuration(sim::kTimeMax);
   if (field.is_duration()) return durations;
+  if (field.name().ends_with("_quorum")) return "a whole number from 1 to the number of voters";
   const std::vector<std::string> choices = ChoicesOfField(field);
   if (choices.size() > kChoicesShownMax) return "a kind, and the nearest is '" + NearestName(word, choices) + "'";
   if (!choices.empty()) return "one of " + absl::StrJoin(choices, ", ");
@@ -107,8 +108,9 @@ absl::StatusOr<sim::Override> ParseFieldValue(const sim::PlanField& field, std::
   if (change.has_value()) return *change;
   const bool looks_like_list = word.find_first_of(",=") != std::string::npos;
   const char* const hint = looks_like_list ? "; give each knob a --set of its own" : "";
+  const std::string shown(net_real::Trimmed(typed));
   return absl::InvalidArgumentError(
-      absl::StrCat(field.name(), " cannot be '", word, "'; it takes ", RangeOfField(field, word), hint));
+      absl::StrCat(field.name(), " cannot be '", shown, "'; it takes ", RangeOfField(field, word), hint));
 }
 
 std::string TextOfUnsetField(const sim::PlanField& field) {

@@ -44,7 +44,7 @@ TEST(VariantNamesTest, DirectoriesGiveTheirCoordinatesAndNumbers) {
        {std::pair(Paths{"out/replicas=3/", "replicas=5"}, "(replicas 3 3);(replicas 5 5);"),
         {{"fault.amount=0", "fault.amount=1500us"}, "(fault.amount 0 0ms);(fault.amount 1500us 1.5ms);"},
         {{"fault.amount=7", "fault.amount=1ms"}, "(fault.amount 7);(fault.amount 1ms);"},
-        {{"commit_quorum=0", "commit_quorum=2"}, "(commit_quorum 0);(commit_quorum 2);"},
+        {{"sessions_max=0", "sessions_max=2"}, "(sessions_max 0);(sessions_max 2);"},
         {{"a+b=3+3", "a+b=4+2"}, "(a+b 3+3);(a+b 4+2);"},
         {{"n=1,plan=1", "n=2,plan=2"}, "(n 1 1)(plan 1);(n 2 2)(plan 2);"},
         {{"n=1,turns=true", "n=1,turns=false"}, "(turns true);(turns false);"},
