@@ -162,6 +162,10 @@ class Lock {
   // was already released or lost.
   absl::Status Release();
   Pending<void> ReleaseAsync();
+  // Gives the lock up while work under it may still run, as after a warning. It is not held from now on, but no other session
+  // gets it until its certain_for() and then its lock-delay have passed [D-32]. The session lives on, but the lock's Handle, if
+  // any, is poisoned. Does not block, and does nothing after a release.
+  void Abandon();
 
  private:
   friend struct Internal;
@@ -376,7 +380,8 @@ class Session {
   absl::Status Check(std::string_view sequencer);
   Pending<void> CheckAsync(std::string_view sequencer);
 
-  // Ends the session, releasing its locks, and waits for the cell to confirm. `timeout` defaults to Options::timeout.
+  // Ends the session, releasing its locks, and waits for the cell to confirm. `timeout` defaults to Options::timeout. If a
+  // lock that was abandoned must still stay unavailable, this abandons the session instead, and so does the destructor.
   absl::Status Close(std::optional<absl::Duration> timeout = {});
   Pending<void> CloseAsync(std::optional<absl::Duration> timeout = {});
   // Stops renewing the session without notifying the cell, as if this process had been killed. Its locks become free after the

@@ -243,6 +243,34 @@ TEST_F(SessionTest, ALockThatAFailedRemovalHasRevokedIsGivenBackAfterItsCertainT
   }
 }
 
+TEST_F(SessionTest, AnAbandonedLockIsFreeOnlyAfterItsCertainTimeAndItsLockDelay) {
+  constexpr absl::Duration kDelay = absl::Seconds(3);
+  for (const bool closes_session : {false, true}) {
+    SCOPED_TRACE(closes_session);
+    std::optional<Lock> lock = wired_.Await(ann_.AcquireAsync("/ls/local/l", {.lock_delay = kDelay})).value();
+    const absl::Duration free_at = wired_.Now() + lock->certain_for() + kDelay;
+    lock->Abandon();
+    EXPECT_FALSE(lock->held());
+    EXPECT_EQ(Explain(wired_.Await(lock->ReleaseAsync())).word, "lock_lost");
+    lock.reset();
+    EXPECT_TRUE(!closes_session || wired_.Await(ann_.CloseAsync()).ok());
+    EXPECT_TRUE(wired_.Await(bob_.AcquireAsync("/ls/local/l", kForEver)).ok());
+    EXPECT_GE(wired_.Now(), free_at);
+    EXPECT_LE(wired_.Now(), free_at + absl::Seconds(2));
+    EXPECT_EQ(ann_.state(), closes_session ? SessionState::kEnded : SessionState::kActive);
+  }
+}
+
+TEST_F(SessionTest, ASessionClosesAtOnceWhenItsAbandonedLockHasBeenGivenUp) {
+  Lock abandoned = wired_.Await(ann_.AcquireAsync("/ls/local/abandoned")).value();
+  const Lock kept = wired_.Await(ann_.AcquireAsync("/ls/local/kept")).value();
+  abandoned.Abandon();
+  EXPECT_TRUE(wired_.Await(bob_.AcquireAsync("/ls/local/abandoned", kForEver)).ok());
+  EXPECT_TRUE(kept.held());
+  EXPECT_TRUE(wired_.Await(ann_.CloseAsync()).ok());
+  EXPECT_TRUE(wired_.Await(bob_.AcquireAsync("/ls/local/kept", kOnlyIfFree)).ok());
+}
+
 TEST_F(SessionTest, ARefusedSecondAcquireOnAHandleLeavesItsLockHeld) {
   Handle handle = wired_.Await(Handle::OpenAsync(ann_, "/ls/local/l", {.create = Create::kMust})).value();
   const Lock lock = wired_.Await(handle.AcquireAsync()).value();

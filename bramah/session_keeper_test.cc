@@ -114,6 +114,16 @@ TEST_F(SessionKeeperTest, ALostLockIsGivenUpOnlyAfterTheExecutorHasToldOfTheLoss
   EXPECT_GT(wired_.Await(other_.GetStatAsync("/ls/local/primary"))->fence, fence);
 }
 
+TEST_F(SessionKeeperTest, TheNextSessionDoesNotCutShortTheLeaseOfAnAbandonedOne) {
+  const std::shared_ptr<Session> session = wired_.Await(keeper_.GetSessionAsync()).value();
+  const Lock lock = wired_.Await(session->AcquireAsync("/ls/local/job")).value();
+  const absl::Duration promised = wired_.Now() + lock.certain_for();
+  session->Abandon();
+  EXPECT_TRUE(wired_.Await(other_.AcquireAsync("/ls/local/job", {.timeout = absl::InfiniteDuration()})).ok());
+  EXPECT_GE(wired_.Now(), promised);
+  EXPECT_EQ(wired_.Await(keeper_.GetSessionAsync()).value()->state(), SessionState::kActive);
+}
+
 TEST_F(SessionKeeperTest, ARenewalWaitsUntilTheLeaderHasHeardOfIt) {
   std::deque<std::function<void()>> queued;
   SessionKeeper keeper =

@@ -115,8 +115,9 @@ TEST_F(CInterfaceTest, ANullArgumentIsAnError) {
          bramah_write_if_held(session_, nullptr, kCFile, "", 0, nullptr), bramah_commit(session_, nullptr, 1),
          bramah_follow(session_, BRAMAH_FOLLOW_FILE, nullptr), bramah_follow(nullptr, BRAMAH_FOLLOW_STATE, nullptr),
          bramah_lock_warn_before(nullptr, 0), bramah_lock_sequencer(nullptr), bramah_lock_release(nullptr),
-         bramah_watch_next(nullptr, 0), bramah_member_leave(nullptr), bramah_keeper_session(nullptr), bramah_keeper_stop(nullptr),
-         bramah_keeper_follow(nullptr, BRAMAH_FOLLOW_FILE, kCFile), bramah_keeper_join(nullptr, kCFile, "a", "", 0), nullptr}}) {
+         bramah_lock_abandon(nullptr), bramah_watch_next(nullptr, 0), bramah_member_leave(nullptr),
+         bramah_keeper_session(nullptr), bramah_keeper_stop(nullptr), bramah_keeper_follow(nullptr, BRAMAH_FOLLOW_FILE, kCFile),
+         bramah_keeper_join(nullptr, kCFile, "a", "", 0), nullptr}}) {
     for (bramah_call* const call : calls) EXPECT_EQ(WordOfCall(call), "null_argument");
   }
   bramah_call_clear(nullptr);
@@ -224,6 +225,26 @@ TEST_F(CInterfaceTest, FreeingASessionEndsItThoughItsObjectsRemain) {
   const OwnedCall last = Awaited(bramah_watch_next(bramah_call_watch(watch.get()), BRAMAH_LAST));
   EXPECT_EQ(bramah_call_version(last.get()), BRAMAH_LAST);
   EXPECT_EQ(TextIn(last, BRAMAH_FIELD_WHY), "this program closed the session; open another");
+}
+
+TEST_F(CInterfaceTest, AnAbandonedLockOutlastsTheEndOfItsSession) {
+  OwnedCall other = Awaited(bramah_open(&options_));
+  auto options = Sized<bramah_lock_options>();
+  options.lock_delay = kCallPatience;
+  const OwnedCall held = Awaited(bramah_acquire(bramah_call_session(other.get()), kCLock, &options));
+  EXPECT_EQ(WordOfCall(bramah_lock_abandon(bramah_call_lock(held.get()))), "ok");
+  EXPECT_EQ(bramah_lock_certain_for(bramah_call_lock(held.get())), 0);
+  EXPECT_EQ(WordOfCall(bramah_close(bramah_call_session(other.get()))), "ok");
+  options.flags = BRAMAH_TRY;
+  EXPECT_TRUE(WordOfCall(bramah_acquire(session_, kCLock, &options)).starts_with("lock_"));
+}
+
+TEST_F(CInterfaceTest, ClosingAKeepersSessionLeavesItOpen) {
+  const OwnedCall keeper(bramah_keeper_start(&options_));
+  const OwnedCall borrowed = Awaited(bramah_keeper_session(bramah_call_keeper(keeper.get())));
+  const OwnedCall held = Awaited(bramah_acquire(bramah_call_session(borrowed.get()), kCLock, nullptr));
+  EXPECT_EQ(WordOfCall(bramah_close(bramah_call_session(borrowed.get()))), "ok");
+  EXPECT_EQ(WordOfCall(bramah_lock_write(bramah_call_lock(held.get()), "mine", 4)), "ok");
 }
 
 TEST_F(CInterfaceTest, ReleasingALockCancelsItsWarning) {

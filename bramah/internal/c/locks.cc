@@ -23,7 +23,7 @@ class Warning {
   Warning(const Warning&) = delete;
   ~Warning() {
     call_->Finish(OutcomeOf(StatusWith(absl::StatusCode::kCancelled, "cancelled",
-                                       "the lock was released before the warning was due", "ignore this call")));
+                                       "the lock was released or abandoned before the warning was due", "ignore this call")));
   }
   void Give() { call_->Finish(Outcome()); }
 
@@ -78,6 +78,13 @@ bramah_call* bramah_lock_sequencer(bramah_lock* lock) {
 
 bramah_call* bramah_lock_release(bramah_lock* lock) {
   return Operate({{"lock", lock}}, [&] { return Start(lock->lock.ReleaseAsync(), kDefaultDescribe); });
+}
+
+bramah_call* bramah_lock_abandon(bramah_lock* lock) {
+  return Operate({{"lock", lock}}, [&] {
+    lock->lock.Abandon();
+    return Ended(absl::OkStatus());
+  });
 }
 
 bramah_call* bramah_check(bramah_session* session, const char* sequencer) {

@@ -58,7 +58,10 @@ bramah_call* bramah_open(const bramah_options* options) {
 }
 
 bramah_call* bramah_close(bramah_session* session) {
-  return Operate({{"session", session}}, [&] { return Start(session->session->CloseAsync(), kDefaultDescribe); });
+  return Operate({{"session", session}}, [&] {
+    if (session->kept) return Ended(absl::OkStatus());
+    return Start(session->session->CloseAsync(), kDefaultDescribe);
+  });
 }
 
 bramah_call* bramah_abandon(bramah_session* session) {

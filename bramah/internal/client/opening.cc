@@ -120,7 +120,12 @@ Pending<Session> OpenSession(const std::shared_ptr<Loop>& loop, const Opening& o
 
 Pending<void> EndSession(const std::shared_ptr<SessionLink>& link, Deadline until) {
   const auto promise = PromiseOf<void>(link);
-  link->Ask(CommandOf(v1::END_SESSION), "the end of the session", until, Keeping(promise, Done));
+  if (link->owes_certainty()) {
+    link->Abandon();
+    promise.Set(absl::OkStatus());
+  } else {
+    link->Ask(CommandOf(v1::END_SESSION), "the end of the session", until, Keeping(promise, Done));
+  }
   return Pending<void>(promise);
 }
 

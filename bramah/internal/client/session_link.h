@@ -79,6 +79,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   bool has_room_to_close() const;
   // Nothing is sent any more; who asks is told that there is no session.
   void Abandon();
+  bool abandoned() const;
   // Only on the library's thread: why nobody answers.
   absl::Status Silence() const;
   // Whether the cell is worth asking for a read by path; it is not for a while after it has not known one. But only such a read
@@ -97,7 +98,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   std::shared_ptr<Callbacks> MakeCallbacks() const { return std::make_shared<Callbacks>(threads_->program); }
   void Run(std::function<void()> work) { loop_->PostBeforeReads(std::move(work)); }
 
-  // ---- what happens (session_link_events.cc); only on the library's thread, but for Warn
+  // ---- what happens (session_link_events.cc); only on the library's thread, but for Warn and where it says so
   // Hears what happens to the node and the lock of a handle, and to the session: its end, another master, lost events. Null: no
   // more.
   using Listener = std::function<void(const CoreEvent&)>;
@@ -113,6 +114,11 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   void ForgetStateListener(uint64_t number) { state_listeners_.erase(number); }
   // Does `work` after `wait`, unless the session has ended by then.
   void After(Duration wait, std::function<void()> work);
+  // Any thread: calls `give_up` at `until`, a result of CertainUntil, or at once if that has passed. The end of the session
+  // cancels the call.
+  void AfterCertainty(Time until, std::function<void()> give_up);
+  // Any thread: whether such a call is still to come. A clean end of the session would then free a lock too early.
+  bool owes_certainty() const { return certainties_ > 0 && state() != SessionState::kEnded; }
   // Calls `tell` on the library's thread as soon as CertainFor(handle) is no more than `before`, or,
   // with `or_evicted`, as soon as evicted().
   void Warn(uint64_t handle, Duration before, std::function<void()> tell, bool or_evicted = false);
@@ -140,6 +146,8 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   absl::Status JudgeCell(std::string_view cell) const;
   // For how long the session surely has the lock of `handle`; 0: not even now.
   Duration CertainFor(uint64_t handle) const;
+  // Returns the end of the lease, beyond which no lock has been certain so far; INT64_MIN unless the session is active.
+  Time CertainUntil() const;
   // Only on the library's thread: whether some handle of the session has the lock at this path within the cell.
   bool Holds(std::string_view path) const;
   // Calls `use` if the cache can answer on this thread [D-105]. The session's steps wait meanwhile; `use` must not call the link.
@@ -226,6 +234,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   std::atomic<Time> rereading_since_ = kNever;
   std::atomic<uint64_t> features_ = 0;  // bits of v1::Feature that a successful command has needed
   std::atomic<size_t> changes_ = 0;     // unanswered commands other than reads
+  std::atomic<size_t> certainties_ = 0;  // So many calls of AfterCertainty wait.
 
   // Of this group. The client locks it for each step, so any thread may read the client's view while `belief_` is active.
   const std::shared_ptr<std::mutex> mutex_ = std::make_shared<std::mutex>();

@@ -92,6 +92,17 @@ void SessionLink::After(Duration wait, std::function<void()> work) {
   });
 }
 
+void SessionLink::AfterCertainty(Time until, std::function<void()> give_up) {
+  if (until <= loop_->Now()) return give_up();
+  ++certainties_;
+  Run([link = shared_from_this(), until, give_up = std::move(give_up)] {
+    link->After(std::max<Duration>(until - link->loop_->Now(), 0), [self = link.get(), give_up] {
+      give_up();
+      --self->certainties_;
+    });
+  });
+}
+
 void SessionLink::Warn(uint64_t handle, Duration before, std::function<void()> tell, bool or_evicted) {
   Run([link = shared_from_this(), handle, before, tell = std::move(tell), or_evicted] {
     link->warnings_.Add({handle, link->CertainFor(handle) == 0 ? kNever : std::max<Duration>(before, 0), tell, or_evicted});

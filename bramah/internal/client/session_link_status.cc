@@ -50,6 +50,11 @@ SessionStatus SessionLink::status() const {
   return {SessionState::kJeopardy, absl::Nanoseconds(std::max<Duration>(left + grace, 0)), why};
 }
 
+bool SessionLink::abandoned() const {
+  const std::lock_guard lock(*mutex_);
+  return abandoned_;
+}
+
 void SessionLink::Opened(const v1::Outcome& opened) {
   LearnCell();
   const std::string line = FormatToken({opened.session(), opened.nonce_high(), opened.nonce_low()});
@@ -106,6 +111,12 @@ Duration SessionLink::CertainFor(uint64_t handle) const {
   const std::lock_guard lock(*mutex_);
   const Duration left = LeaseLeft();
   return left > 0 && parts_->client->view().Holds(HandleId(handle)) ? left : 0;
+}
+
+Time SessionLink::CertainUntil() const {
+  if (loop_->inherited()) return INT64_MIN;
+  const std::lock_guard lock(*mutex_);
+  return LeaseLeft() > 0 ? belief_.lease_end : INT64_MIN;
 }
 
 bool SessionLink::Holds(std::string_view path) const { return parts_->client != nullptr && parts_->client->view().Holds(path); }

@@ -35,12 +35,6 @@ class Holder : public Program {
     if (lock.held()) RelyFor(absl::ToInt64Nanoseconds(lock.certain_for() + lock_delay_));
   }
 
-  void RelyOnlyOnLockDelay() {
-    const auto known = holders_.until.find(program_.client());
-    const Time end = world_.now() + ShrinkByDrift(absl::ToInt64Nanoseconds(lock_delay_), sim::RhoOf(world_.plan));
-    if (known != holders_.until.end()) known->second = std::min(known->second, end);
-  }
-
   void CheckAlone(sim::CheckerIndex checker, const Lock& lock, const char* path) {
     CheckGrant(world_, checker, program_, {.path = path, .fence = lock.fence(), .lock_delay = lock_delay_}, holders_);
   }
@@ -93,7 +87,7 @@ class Candidate : public Holder {
     std::string sequencer = {};  // The lock's sequencer. Empty until the cell has sent it.
   };
 
-  size_t HandlesMax() const override { return candidacy_.has_value() ? 5 : 4; }
+  size_t HandlesMax() const override { return (candidacy_.has_value() ? 5 : 4) + abandoned_; }
 
   // The candidate writes the token of its latest term whether it still leads or not, and leaves the decision to the fence.
   void WriteState() {
@@ -182,6 +176,14 @@ class Candidate : public Holder {
     });
   }
 
+  // A lost lock keeps its handle for as long as it was certain, which ends with the present lease at the latest.
+  void CountAbandonedLock() {
+    const SessionStatus session = keeper_.status();
+    if (session.state != SessionState::kActive) return;
+    ++abandoned_;
+    host_.After(session.left, [this] { --abandoned_; });
+  }
+
   void OnLeadership(const Leadership& lock) {
     const bool lost = Explain(lock.status()).word == "lock_lost";
     Expect(world_, "library.leader", lost == (lock_ != nullptr),
@@ -192,9 +194,8 @@ class Candidate : public Holder {
     if (lost && renews_) {
       renews_ = false;
       RelyFor(0);
-    } else if (lost) {
-      RelyOnlyOnLockDelay();
     }
+    if (lost) CountAbandonedLock();
     const bool led_in_this_session = leads_in_ == core().sessions();
     leads_in_ = 0;
     if (led_in_this_session && core().view()->state == client::SessionState::kJeopardy) ExpectPoison();
@@ -213,6 +214,7 @@ class Candidate : public Holder {
   std::string leader_;
   std::string file_;
   size_t members_ = 0;
+  size_t abandoned_ = 0;  // So many lost locks may still be taken.
   Position written_;  // The last write of the leader's file, as of the latest audit.
   absl::Duration vacant_since_ = host_.Now();  // The latest audit that found a published leader or a new write.
   uint64_t leads_in_ = 0;  // The number of the session in which the candidate leads. 0 if it does not, or has resigned.

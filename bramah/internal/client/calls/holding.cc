@@ -77,6 +77,23 @@ void Holding::GiveBack() {
   handle->locks = false;
 }
 
+void Holding::Lose() {
+  lost = true;  // This comes first, so that nobody is told of a later end of the lease than the one that is read below.
+  Time unset = kNever;
+  certain_until.compare_exchange_strong(unset, handle->link->CertainUntil());
+}
+
+void Holding::Abandon() {
+  Lose();
+  const bool was_released = released.exchange(true);
+  if (was_released) return;
+  handle->link->AfterCertainty(certain_until, [handle = handle, owns_handle = owns_handle] {
+    handle->link->Tell(CommandOf(v1::POISON, handle->id));
+    if (owns_handle) handle->Close();
+    handle->locks = false;
+  });
+}
+
 void AskAsHolder(const std::shared_ptr<Holding>& holding, v1::Command command, Deadline until, SessionLink::Answered answered) {
   const OpenHandle& handle = *holding->handle;
   if (holding->over()) return answered(StatusOf(v1::LOCK_NOT_HELD, handle.name));

@@ -21,6 +21,11 @@ struct Holding {
   ~Holding() { GiveBack(); }
   // Ends the hold or the wait; only the first call counts.
   void GiveBack();
+  // The program is told that the lock is not held from now on, but it stays taken.
+  void Lose();
+  // Loses the lock, and gives it up with its lock-delay once the time for which it was certain has passed. Does nothing after
+  // GiveBack, nor does GiveBack after this.
+  void Abandon();
   bool over() const { return released || lost; }
 
   const std::shared_ptr<OpenHandle> handle;
@@ -33,6 +38,7 @@ struct Holding {
   std::atomic<size_t> calls = 0;       // So many calls of the holder are under way, which a Close would give up.
   std::string sequencer;               // The library's thread sets it once, before `has_sequencer`.
   std::atomic<bool> has_sequencer = false;
+  std::atomic<Time> certain_until = kNever;  // The end of the lease at the first call of Lose.
 };
 
 // Asks through the handle, unless the hold is over. The handle may have another lock by then, which this one must not act for.

@@ -107,6 +107,12 @@ Pending<void> Lock::ReleaseAsync() {
   return Pending<void>(promise);
 }
 
+void Lock::Abandon() {
+  if (holding_ == nullptr) return;
+  holding_->warnings->Close();
+  holding_->Abandon();
+}
+
 absl::StatusOr<Lock> Session::Acquire(std::string_view path, const LockOptions& options) {
   return Wait([&] { return AcquireAsync(path, options); });
 }

@@ -18,8 +18,11 @@ class LostLock {
   LostLock(std::shared_ptr<Holding> holding, bool delayed) : holding_(std::move(holding)), delayed_(delayed) {}
   LostLock(const LostLock&) = delete;
   ~LostLock() {
-    if (delayed_ && !holding_->released) holding_->handle->link->Tell(CommandOf(v1::POISON, holding_->handle->id));
-    holding_->GiveBack();
+    if (delayed_) {
+      holding_->Abandon();
+    } else {
+      holding_->GiveBack();
+    }
   }
 
  private:
@@ -78,7 +81,7 @@ class Candidacy : public std::enable_shared_from_this<Candidacy> {
 
   void Lose(const std::string& why, bool delayed) {
     if (holding_ == nullptr) return;
-    holding_->lost = true;
+    holding_->Lose();
     const absl::Status status =
         StatusWith(absl::StatusCode::kFailedPrecondition, "lock_lost",
                    absl::StrCat("the lock on ", holding_->handle->name, " is lost: ", why), "stop acting as the leader");

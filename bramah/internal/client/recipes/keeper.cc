@@ -27,13 +27,6 @@ absl::Status NoSession(const std::string& why) {
   return StatusWith(absl::StatusCode::kUnavailable, "unavailable", parts.cause, parts.remedy);
 }
 
-// The session may be null.
-Pending<void> End(const std::shared_ptr<Session>& session) {
-  if (session == nullptr) return Failed<void>(nullptr, absl::OkStatus());
-  const std::shared_ptr<SessionLink>& link = Internal::LinkOf(*session);
-  return EndSession(link, link->UntilGone()).Via(nullptr);
-}
-
 template <class Map>
 std::vector<uint64_t> KeysOf(const Map& map) {
   std::vector<uint64_t> keys;
@@ -114,6 +107,15 @@ void Keeper::OnState(const SessionStatus& status) {
   OpenLater();
 }
 
+Pending<void> Keeper::End(const std::shared_ptr<Session>& session) {
+  if (session == nullptr) return Failed<void>(nullptr, absl::OkStatus());
+  const std::shared_ptr<SessionLink>& link = Internal::LinkOf(*session);
+  Pending<void> ended = EndSession(link, link->UntilGone()).Via(nullptr);
+  // Work may still rely on the lease of an abandoned session, so the next one must not cut that short.
+  if (link->abandoned()) opening_.command.set_former_is_gone(false);
+  return ended;
+}
+
 std::shared_ptr<Session> Keeper::Drop(const std::string& why) {
   const std::shared_ptr<SessionLink> link = std::exchange(link_, nullptr);
   std::shared_ptr<Session> session;
@@ -138,7 +140,7 @@ void Keeper::Renew() {
     self->pause_ = 0;
     const std::shared_ptr<Session> session = self->Drop("this program has renewed its session; wait for the next session");
     const std::shared_ptr<void> all_heard(nullptr, [self, session](void* /*nothing*/) {
-      self->loop_->Post([self, session] { End(session).Then([self](const absl::Status&) { self->OpenLater(); }); });
+      self->loop_->Post([self, session] { self->End(session).Then([self](const absl::Status&) { self->OpenLater(); }); });
     });
     for (const auto& [number, task] : self->tasks_) task.callbacks->Run([all_heard] {});
   });
@@ -150,7 +152,7 @@ Pending<void> Keeper::Stop() {
     self->stopped_ = true;
     self->alarm_.reset();
     if (self->opens_.has_value()) self->opens_->Cancel();
-    End(self->Drop(kKeeperGone)).Then([promise](const absl::Status& ended) { promise.Set(ended); });
+    self->End(self->Drop(kKeeperGone)).Then([promise](const absl::Status& ended) { promise.Set(ended); });
     for (const auto& [number, waiter] : std::exchange(self->waiters_, {})) waiter.promise.Set(absl::AbortedError(kKeeperGone));
     for (const auto& [number, task] : std::exchange(self->tasks_, {})) {
       if (task.ended != nullptr) task.ended();

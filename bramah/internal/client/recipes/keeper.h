@@ -68,6 +68,8 @@ class Keeper : public std::enable_shared_from_this<Keeper> {
   void OnState(const SessionStatus& status);
   // Stops all attempts. Returns the session, which the caller has to end; null if there is none.
   std::shared_ptr<Session> Drop(const std::string& why);
+  // Ends the result of Drop, which may be null.
+  Pending<void> End(const std::shared_ptr<Session>& session);
   void OpenLater();
   void Begin(uint64_t number);
   void OnFailed(uint64_t number, uint64_t attempts);
