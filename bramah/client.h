@@ -68,7 +68,8 @@ struct Options {
   // Caches reads. The master invalidates an entry before it changes [Chubby §2.7].
   bool cache = false;
   // The Session::token that an earlier run of this program saved. That session ends, and loses its locks, before the new one
-  // starts. This waits for its lease to expire, unless `former_is_gone` is set.
+  // starts. This waits for its lease to expire, unless `former_is_gone` is set. Without an `open_timeout`, a cell that responds
+  // gets a minute more than `timeout` for that.
   std::string takes_over = {};
   // Ends the session in `takes_over` at once. Safe only if its process is certainly dead.
   bool former_is_gone = false;

@@ -271,6 +271,16 @@ TEST_F(SessionTest, ASessionClosesAtOnceWhenItsAbandonedLockHasBeenGivenUp) {
   EXPECT_TRUE(wired_.Await(bob_.AcquireAsync("/ls/local/kept", kOnlyIfFree)).ok());
 }
 
+TEST_F(SessionTest, ATakeoverWaitsForTheFormerLeaseBeyondTheTimeoutOfCalls) {
+  Options options = WiredLibrary::OptionsOf("ann", {.timeout = absl::Seconds(1), .takes_over = ann_.token()});
+  ann_.Abandon();
+  options.open_timeout = absl::Seconds(1);
+  const absl::Status impatient = wired_.Await(Session::OpenAsync(options)).status();
+  EXPECT_TRUE(Explain(impatient).cause.starts_with("the session that is taken over has not ended")) << impatient;
+  options.open_timeout.reset();
+  EXPECT_TRUE(wired_.Await(Session::OpenAsync(options)).ok());
+}
+
 TEST_F(SessionTest, ARefusedSecondAcquireOnAHandleLeavesItsLockHeld) {
   Handle handle = wired_.Await(Handle::OpenAsync(ann_, "/ls/local/l", {.create = Create::kMust})).value();
   const Lock lock = wired_.Await(handle.AcquireAsync()).value();

@@ -79,7 +79,7 @@ absl::StatusOr<Opening> OpeningOf(const Options& options) {
   }
   if (!options.takes_over.empty() && !TakeOver(options.takes_over, options.former_is_gone, opening.command)) {
     return StatusWith(absl::StatusCode::kInvalidArgument, "bad_token", "takes_over is not a session token",
-                      "pass the result of Session::token, or leave it empty");
+                      "pass the token of an earlier session, or leave it empty");
   }
   return opening;
 }
@@ -114,7 +114,10 @@ Pending<Session> OpenSession(const std::shared_ptr<Loop>& loop, const Opening& o
     }
     promise.Set(Internal::MakeSession(link));
   };
-  link->Ask(opening.command, cell == "local" ? "the cell" : absl::StrCat("/ls/", cell), link->UntilLock(opening.timeout), opened);
+  Deadline until = link->UntilLock(opening.timeout);
+  const bool awaits_former = opening.command.takes_over() != 0 && !opening.command.former_is_gone();
+  if (awaits_former && !opening.timeout.has_value()) until.former_lease = kLeaseLongest;
+  link->Ask(opening.command, cell == "local" ? "the cell" : absl::StrCat("/ls/", cell), until, opened);
   return Pending<Session>(promise);
 }
 

@@ -30,6 +30,12 @@ v1::Outcome Cancelled() {
   return outcome;
 }
 
+absl::Status FormerSessionRemains() {
+  return StatusWith(absl::StatusCode::kDeadlineExceeded, "unavailable",
+                    "the session that is taken over has not ended in time: its lease still runs, or the cell has no master",
+                    "allow more time than that lease, or see 'bramah status'");
+}
+
 }  // namespace
 
 SessionLink::SessionLink(const std::shared_ptr<Loop>& loop, const LinkOptions& options)
@@ -120,13 +126,18 @@ void SessionLink::LimitTo(Time until) {
 void SessionLink::EndLate() {
   limit_ = kNever;
   ForEachAsked([this](UnansweredCalls::iterator at) {
-    if (at->second.until <= loop_->Now()) return Answer(at, Meaning(at->second, v1::TIMED_OUT));
-    LimitTo(at->second.until);
+    UnansweredCall& question = at->second;
+    if (question.until <= loop_->Now() && HasReachedCell()) {
+      question.until = std::min(question.until + std::exchange(question.former_lease, 0), end_);
+    }
+    if (question.until <= loop_->Now()) return Answer(at, Meaning(question, v1::TIMED_OUT));
+    LimitTo(question.until);
   });
 }
 
 void SessionLink::Ask(const v1::Command& command, std::string name, Deadline until, Answered answered) {
-  Submit(command, {std::move(name), command.kind(), command.stale(), false, until.at, std::move(answered)}, until.background);
+  Submit(command, {std::move(name), command.kind(), command.stale(), false, until.at, std::move(answered), until.former_lease},
+         until.background);
 }
 
 void SessionLink::AskRaw(const v1::Command& command, std::string name, Deadline until, Heard heard) {
@@ -153,6 +164,7 @@ void SessionLink::Start(const v1::Command& command, UnansweredCall&& question) {
   }
   const uint64_t number = ++questions_;
   if (question.kind == v1::END_SESSION) closed_by_ = number;
+  question.takes_over = command.takes_over() != 0 && !command.former_is_gone();
   LimitTo(question.until);
   asked_.emplace_hint(asked_.end(), number, std::move(question));
   parts_->client->Start(command, [link = shared_from_this(), number, kind = command.kind()](const v1::Outcome& outcome) {
@@ -260,6 +272,7 @@ absl::Status SessionLink::Meaning(const UnansweredCall& question, v1::Code code)
   if (parts_->client == nullptr) return StatusOf(v1::NO_SESSION, question.name);
   const net_real::ClientView& view = parts_->client->view();
   if (code == v1::MIXED_CELLS) return MixedCells(view);
+  if (question.takes_over && code == v1::TIMED_OUT && view.refusal == nullptr && HasReachedCell()) return FormerSessionRemains();
   if (question.seeks()) return Unreached(sought_, view, question.stale ? "replica with any state" : "master");
   const absl::Status meant = StatusOf(code, question.name);
   const SessionStatus session = status();

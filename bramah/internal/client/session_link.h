@@ -38,6 +38,8 @@ struct Deadline {
   Time at = kNever;
   // The call is the library's own: it waits for room among the calls of the session, and leaves most of that to the program.
   bool background = false;
+  // The call waits for the lease of a former session. If the cell has responded by `at`, it may take so much longer.
+  Duration former_lease = 0;
 };
 inline constexpr Deadline kInBackground{kNever, true};
 
@@ -170,6 +172,8 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
     bool raw = false;  // `heard` gets any outcome, not only one that is OK
     Time until = kNever;
     Heard heard;
+    Duration former_lease = 0;  // As in Deadline, until it has been added to `until`.
+    bool takes_over = false;    // It waits for the end of a former session.
 
     bool seeks() const { return stale || kind == v1::OPEN_SESSION; }  // the cell
     void Answer(const OutcomeView& result) const;
@@ -207,6 +211,8 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   // Sees to it that whoever has no answer by then is told so.
   void LimitTo(Time until);
   void EndLate();
+  // Whether some replica of the cell has responded.
+  bool HasReachedCell() const { return parts_->client != nullptr && !parts_->client->cell().empty(); }
   // Answers all who wait; or only those who wait for the cell to be found.
   void GiveUp(bool only_search);
   // What it means that the question got this outcome, or none in time.
