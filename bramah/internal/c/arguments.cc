@@ -1,6 +1,8 @@
 #include "bramah/internal/c/arguments.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <cstring>
 #include <string>
 
 #include "absl/strings/str_cat.h"
@@ -11,6 +13,8 @@
 namespace bramah::c {
 namespace {
 
+// Each struct begins with its size and its flags.
+constexpr size_t kStructBytesMin = offsetof(bramah_options, flags) + sizeof(uint64_t);
 // A struct that claims a larger size is taken to be uninitialised.
 constexpr size_t kStructBytesMax = 4096;
 // A longer duration counts as infinite, so that sums of times cannot overflow.
@@ -54,12 +58,14 @@ absl::Status CheckFlags(uint64_t flags, uint64_t allowed) {
                    "pass those that bramah/c.h lists for it");
 }
 
-absl::Status CheckSize(const void* given, size_t known_size) {
+absl::Status CopyStruct(const void* given, void* known, size_t known_size) {
   const size_t size = *static_cast<const size_t*>(given);
-  const bool is_plausible = size >= known_size && size <= kStructBytesMax && size % alignof(uint64_t) == 0;
+  const bool is_plausible = size >= kStructBytesMin && size <= kStructBytesMax && size % alignof(uint64_t) == 0;
   if (!is_plausible) return BadOption(absl::StrCat("a struct has the size ", size), "set its first field to sizeof the struct");
   const auto* const bytes = static_cast<const char*>(given);
-  const bool new_fields_are_zero = std::all_of(bytes + known_size, bytes + size, [](char byte) { return byte == 0; });
+  const size_t common = std::min(size, known_size);
+  std::memcpy(known, bytes, common);
+  const bool new_fields_are_zero = std::all_of(bytes + common, bytes + size, [](char byte) { return byte == 0; });
   if (new_fields_are_zero) return absl::OkStatus();
   return StatusWith(absl::StatusCode::kUnimplemented, "unsupported", "a struct sets a field that this library does not know",
                     "upgrade libbramah-c");

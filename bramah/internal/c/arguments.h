@@ -35,17 +35,19 @@ absl::Status CheckFlags(uint64_t flags, uint64_t allowed);
 // Returns a view of the caller's bytes, which is valid only until the operation returns.
 inline std::string_view BytesOf(const void* bytes, size_t length) { return {static_cast<const char*>(bytes), length}; }
 
-// Checks the size with which the caller's struct begins. A struct of a later release may be longer, if its new fields are zero.
-absl::Status CheckSize(const void* given, size_t known_size);
+// Copies the caller's struct over `known`, which has `known_size` bytes. A struct of an earlier release is shorter, and leaves
+// the later fields alone. One of a later release may be longer, if its new fields are zero.
+absl::Status CopyStruct(const void* given, void* known, size_t known_size);
 
-// Returns a copy of the caller's struct, or the defaults if `given` is NULL. Fails as CheckSize and CheckFlags do.
+// Returns a copy of the caller's struct, or the defaults if `given` is NULL. Fails as CopyStruct and CheckFlags do.
 template <class Struct>
 absl::StatusOr<Struct> ReadStruct(const Struct* given, uint64_t allowed_flags) {
-  if (given == nullptr) return Struct{};
-  absl::Status status = CheckSize(given, sizeof(Struct));
-  if (status.ok()) status = CheckFlags(given->flags, allowed_flags);
+  Struct read{};
+  if (given == nullptr) return read;
+  absl::Status status = CopyStruct(given, &read, sizeof(Struct));
+  if (status.ok()) status = CheckFlags(read.flags, allowed_flags);
   if (!status.ok()) return status;
-  return *given;
+  return read;
 }
 
 // OptionsFrom and LockOptionsFrom convert the caller's struct. They fail as ReadStruct does, and for a negative timeout.

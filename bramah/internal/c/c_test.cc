@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <cstddef>
 #include <memory>
 #include <string>
 #include <thread>
@@ -172,6 +173,18 @@ TEST_F(CInterfaceTest, AStructOfALaterReleaseIsAcceptedUnlessItSetsANewField) {
   EXPECT_EQ(WordOfCall(bramah_commit(session_, &steps[0].known, 2)), "unsupported");
   steps[1].later = 0;
   EXPECT_EQ(bramah_call_rows(Awaited(bramah_commit(session_, &steps[0].known, 2)).get()), 2U);
+}
+
+TEST_F(CInterfaceTest, AShorterStructHasTheDefaultsOfTheFieldsThatItLacks) {
+  const bramah_write_options options = {offsetof(bramah_write_options, generation), BRAMAH_PARENTS, 7};
+  EXPECT_EQ(WordOfCall(bramah_write(session_, "/ls/local/parent/file", "", 0, &options)), "ok");
+  const struct ShortStep {
+    size_t size;
+    uint64_t flags;
+    uint64_t kind;
+    const char* path;
+  } steps[] = {{sizeof(ShortStep), 0, BRAMAH_STEP_CREATE, kCFile}, {sizeof(ShortStep), 0, BRAMAH_STEP_CREATE, kCLock}};
+  EXPECT_EQ(bramah_call_rows(Awaited(bramah_commit(session_, reinterpret_cast<const bramah_step*>(steps), 2)).get()), 2U);
 }
 
 TEST_F(CInterfaceTest, ArgumentsThatCannotBeHonouredAreRefused) {

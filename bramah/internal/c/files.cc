@@ -113,14 +113,14 @@ absl::Status AddStep(const bramah_step& step, Batch& batch) {
   return absl::OkStatus();
 }
 
-// Adds the caller's array of steps to `batch`, up to the first bad one. The steps of a later release may be longer than those of
-// this one, so the size in the first step is the distance between them.
+// Adds the caller's array of steps to `batch`, up to the first bad one. The steps of another release may differ in length from
+// those of this one, so the size in the first step is the distance between them.
 absl::Status AddSteps(const bramah_step* steps, size_t count, Batch& batch) {
   const auto* const bytes = reinterpret_cast<const char*>(steps);
   for (size_t i = 0; i < count; ++i) {
-    const char* const step = bytes + i * steps->size;
-    if (absl::Status status = CheckSize(step, sizeof(bramah_step)); !status.ok()) return status;
-    if (absl::Status status = AddStep(*reinterpret_cast<const bramah_step*>(step), batch); !status.ok()) return status;
+    bramah_step step{};
+    if (absl::Status status = CopyStruct(bytes + i * steps->size, &step, sizeof(step)); !status.ok()) return status;
+    if (absl::Status status = AddStep(step, batch); !status.ok()) return status;
   }
   return absl::OkStatus();
 }
