@@ -3,18 +3,17 @@ import ctypes
 import logging
 import os
 import time
-import weakref
 from collections.abc import Callable, Sequence
-from typing import Any, NoReturn, Self, TypeVar
+from typing import Any, Self, TypeVar
 
 from bramah import _arguments as check
 from bramah import _native as c
 from bramah import _values as values
 from bramah._call import Call, ignore, itself, nothing
-from bramah._errors import (Error, InvalidArgument, LockLost, LockTimeout, NotFound, OutcomeUnknown, PermissionDenied,
-                            SessionEnded, Unavailable, WrongType)
+from bramah._errors import (Error, InvalidArgument, LockLost, NotFound, OutcomeUnknown, PermissionDenied, SessionEnded,
+                            Unavailable, WrongType)
 from bramah._native import Handle, lib
-from bramah._owned import BaseLock, BaseMember, Local, Owned
+from bramah._owned import BaseLock, Local, Owned
 from bramah._watch import Watch
 
 T = TypeVar("T")
@@ -56,18 +55,11 @@ class Client(Local):
             None if tls is None else check.text(os.fspath(tls) if isinstance(tls, os.PathLike) else tls, "tls"),
             check.text(cell, "cell"), check.text(cell_id, "cell_id"), check.text(takes_over, "takes_over"),
             check.nanoseconds(timeout, "timeout"), 0, 0 if lease is None else check.nanoseconds(lease, "lease"))
-        # A keeper shares these with its sessions. The key of a member is its session's id and its path.
-        self._members: weakref.WeakValueDictionary[tuple[str, str], BaseMember] = weakref.WeakValueDictionary()
         self._blocks: set[Any] = set()  # The `async with` blocks of these locks are running.
         self._begin()
 
     def _begin(self) -> None:
         """Does the part of connecting that belongs into the constructor."""
-
-    def _reason_of(self, error: Error) -> Error:
-        """The end of a session cancels the waits for locks and for changes. This says so."""
-        why = self._why_ended() if error.code in ["cancelled", "failed"] else ""
-        return SessionEnded("no_session" if self._closed else "session_expired", why, "open another") if why else error
 
     def _why_ended(self) -> str:
         return "this program closed the session" if self._closed else ""
@@ -83,7 +75,7 @@ class BaseSession(Client):
     def _of_keeper(cls, owned: Owned) -> Self:
         session = cls.__new__(cls)
         session._handle, session._keeper, _ = owned
-        session._members, session._blocks = owned.parent._members, owned.parent._blocks
+        session._blocks = owned.parent._blocks
         return session
 
     def _open(self) -> Call[Handle]:
@@ -103,15 +95,8 @@ class BaseSession(Client):
         why = status.why.partition("; ")[0] if status.state == values.State.ENDED else ""
         return (self._keeper and self._keeper._why_ended()) or super()._why_ended() or why
 
-    def _acquiring(self, handle: Handle, path: str) -> Call[Owned]:
-        def explain(call: Handle, error: Error) -> NoReturn:
-            if error.code == "timed_out" and self.status.state == values.State.ACTIVE:
-                raise LockTimeout("lock_timeout", f"the lock on {path} was not granted in time", "allow more time")
-            raise self._reason_of(error)
-        return Call(handle, lambda call: Owned(call, self, path), explain)
-
     def _follow(self, subject: int, path: bytes, decode: Callable[[Handle], T], absent: T) -> Watch[T]:
-        return Watch(Call(lib.bramah_follow(self._pointer(), subject, path), itself).wait(), self._reason_of, decode, absent)
+        return Watch(Call(lib.bramah_follow(self._pointer(), subject, path), itself).wait(), self, decode, absent)
 
     def _fact(self, name: str) -> str:
         return Call(lib.bramah_status(self._pointer()), values.field(str, name)).wait()
@@ -157,7 +142,7 @@ class BaseKeeper(Client):
 
     def _follow(self, subject: int, path: bytes, decode: Callable[[Handle], T], absent: T) -> Watch[T]:
         handle = Call(lib.bramah_keeper_follow(self._pointer(), subject, path), itself).wait()
-        return Watch(handle, self._reason_of, decode, absent)
+        return Watch(handle, self, decode, absent)
 
 
 class Attempts:

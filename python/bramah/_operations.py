@@ -8,7 +8,7 @@ from bramah import _values as values
 from bramah._batch import Batch
 from bramah._call import Call, itself, nothing
 from bramah._clients import BaseKeeper, BaseSession, Client
-from bramah._errors import AlreadyExists, InvalidArgument
+from bramah._errors import InvalidArgument
 from bramah._native import Handle, lib
 from bramah._owned import BaseLock, Owned
 from bramah._watch import Watch
@@ -43,14 +43,15 @@ def lock(self: BaseSession, path: str, *, timeout: float | None = None, shared: 
     parents: create missing parent directories.
     """
     options = _lock_options(check.flag(shared, "shared", c.SHARED), permits, lock_delay, timeout, ephemeral, parents)
-    return self._acquiring(lib.bramah_acquire(self._pointer(), check.text(path), options), path)
+    return Call(lib.bramah_acquire(self._pointer(), check.text(path), options), lambda call: Owned(call, self, path))
 
 
 def lead(self: BaseSession, path: str, address: str, *, timeout: float | None = None, lock_delay: float = 0,
          ephemeral: bool = False, parents: bool = False) -> Call[Owned]:
     """Acquires an exclusive lock as `lock` does, and writes `address` to its file, where `follow_leader` finds it."""
     options = _lock_options(0, 1, lock_delay, timeout, ephemeral, parents)
-    return self._acquiring(lib.bramah_lead(self._pointer(), check.text(path), check.text(address, "address"), options), path)
+    handle = lib.bramah_lead(self._pointer(), check.text(path), check.text(address, "address"), options)
+    return Call(handle, lambda call: Owned(call, self, path))
 
 
 def check_sequencer(self: BaseSession, sequencer: str) -> Call[None]:
@@ -157,16 +158,13 @@ def _member(directory: str, name: str, contents: check.Bytes) -> tuple[bytes, by
 def join(self: BaseSession, directory: str, name: str, contents: check.Bytes = b"") -> Call[Owned]:
     """Joins a group by creating the file `name` in `directory`. Raises AlreadyExists if another member has that name."""
     arguments, path = _member(directory, name, contents), f"{directory}/{name}"
-    # The library would let a session join twice under one name, and either member would remove the file of both.
-    if (member := self._members.get((self.id, path))) is not None and not member._left:
-        raise AlreadyExists("exists", f"this session has joined as {path} already", "close that member first")
     return Call(lib.bramah_join(self._pointer(), *arguments), lambda call: Owned(call, self, path))
 
 
 def keep_joining(self: BaseKeeper, directory: str, name: str, contents: check.Bytes = b"") -> Watch[bool]:
     """Joins a group in every session until the subscription is closed. Its values say whether the member's file exists."""
     handle = Call(lib.bramah_keeper_join(self._pointer(), *_member(directory, name, contents)), itself).wait()
-    return Watch(handle, self._reason_of, lambda call: True, False, lenient=True)
+    return Watch(handle, self, lambda call: True, False, lenient=True)
 
 
 def current_session(self: BaseKeeper) -> Call[Owned]:

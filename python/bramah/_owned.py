@@ -113,7 +113,6 @@ class BaseMember(Local):
         """Session.join creates members."""
         self._handle, self._session, self.path = owned
         self._left = False
-        self._session._members[self._session.id, self.path] = self
 
     def __del__(self, exits: Callable[[], bool] = sys.is_finalizing) -> None:
         if not self._left and not exits() and not self._session._why_ended():

@@ -22,12 +22,11 @@ class Retry(Exception):
 class Watch(Generic[T]):
     """`absent` is the value for a missing node, and if `lenient` for any failure.
 
-    `explain` is a method of the session or keeper, which it thus keeps alive. It may replace the last error.
+    `source` is the session or the keeper, which the watch keeps alive.
     """
 
-    def __init__(self, handle: Handle, explain: Callable[[Error], Error], decode: Callable[[Handle], T], absent: T,
-                 lenient: bool = False) -> None:
-        self._handle, self._explain, self._decode, self._absent, self._lenient = handle, explain, decode, absent, lenient
+    def __init__(self, handle: Handle, source: object, decode: Callable[[Handle], T], absent: T, lenient: bool = False) -> None:
+        self._handle, self._source, self._decode, self._absent, self._lenient = handle, source, decode, absent, lenient
         self._version = 0
 
     def stop(self) -> None:
@@ -47,7 +46,7 @@ class Watch(Generic[T]):
     def _recover(self, call: Handle, error: Error) -> T:
         version = lib.bramah_call_version(call)
         if version == c.LAST:
-            raise Over() if lib.bramah_call_wait(call, 0) == c.Code.CANCELLED else self._explain(error)
+            raise Over() if lib.bramah_call_wait(call, 0) == c.Code.CANCELLED else error
         self._version = max(self._version, version)
         if isinstance(error, NotFound):
             return self._absent

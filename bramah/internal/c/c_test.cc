@@ -240,6 +240,30 @@ TEST_F(CInterfaceTest, FreeingASessionEndsItThoughItsObjectsRemain) {
   EXPECT_EQ(TextIn(last, BRAMAH_FIELD_WHY), "this program closed the session; open another");
 }
 
+TEST_F(CInterfaceTest, AWaitNamesItsTimeoutOrTheEndOfItsSession) {
+  const OwnedCall held = Awaited(bramah_acquire(session_, kCLock, nullptr));
+  const OwnedCall opened = Awaited(bramah_open(&options_));
+  bramah_session* const other = bramah_call_session(opened.get());
+  auto hasty = Sized<bramah_lock_options>();
+  hasty.timeout = 1;
+  EXPECT_EQ(WordOfCall(bramah_acquire(other, kCLock, &hasty)), "lock_timeout");
+  EXPECT_EQ(WordOfCall(bramah_lead(other, kCLock, "address", &hasty)), "lock_timeout");
+  const OwnedCall watch(bramah_follow(other, BRAMAH_FOLLOW_FILE, kCLock));
+  const std::vector<bramah_call*> waits = {bramah_acquire(other, kCLock, nullptr), bramah_lead(other, kCLock, "address", nullptr),
+                                           bramah_watch_next(bramah_call_watch(watch.get()), BRAMAH_LAST)};
+  EXPECT_EQ(WordOfCall(bramah_close(other)), "ok");
+  for (bramah_call* const wait : waits) EXPECT_EQ(WordOfCall(wait), "no_session");
+}
+
+TEST_F(CInterfaceTest, ASessionHasOnlyOneMemberOfEachName) {
+  const auto join = [this] { return bramah_join(session_, "/ls/local/group", "me", nullptr, 0); };
+  const OwnedCall first = Awaited(join());
+  EXPECT_EQ(WordOfCall(join()), "exists");
+  EXPECT_EQ(WordOfCall(bramah_stat(session_, "/ls/local/group/me", 0)), "ok");
+  EXPECT_EQ(WordOfCall(bramah_member_leave(bramah_call_member(first.get()))), "ok");
+  EXPECT_EQ(WordOfCall(join()), "ok");
+}
+
 TEST_F(CInterfaceTest, AnAbandonedLockOutlastsTheEndOfItsSession) {
   OwnedCall other = Awaited(bramah_open(&options_));
   auto options = Sized<bramah_lock_options>();

@@ -70,18 +70,21 @@ inline bramah_call* Ended(const absl::Status& status) { return Ended(OutcomeOf(s
 // Returns whether a change that has failed with `error` may have reached the cell.
 bool LeavesOutcomeUnknown(const Explanation& error);
 
+// The `explain` argument of Start for errors that stay as they are.
+inline constexpr auto kSameError = [](const absl::Status& status) { return status; };
+
 // Returns a new call that ends when `pending` does. The caller owns it. `describe` turns the value of `pending`, if that has one,
 // into an Outcome. `changes` is true if the operation is a change that can reach the cell, so that a failure may leave its
-// outcome unknown.
-template <class T, class Describe>
-bramah_call* Start(Pending<T> pending, Describe describe, bool changes = false) {
+// outcome unknown. `explain` may replace the error.
+template <class T, class Describe, class ExplainError = decltype(kSameError)>
+bramah_call* Start(Pending<T> pending, Describe describe, bool changes = false, const ExplainError& explain = kSameError) {
   auto made = std::make_unique<bramah_call>();
   made->cancel = [pending] { pending.Cancel(); };
   pending.Then([=, call = made->call](auto&& result) {
     if constexpr (!std::is_void_v<T>) {
       if (result.ok()) return call->Finish(describe(std::move(*result)));
     }
-    Outcome outcome = OutcomeOf(StatusIn(result));
+    Outcome outcome = OutcomeOf(explain(StatusIn(result)));
     outcome.unknown = changes && LeavesOutcomeUnknown(outcome.error);
     call->Finish(std::move(outcome));
   });

@@ -15,6 +15,16 @@ Outcome OutcomeOfGrant(Lock lock) {
   return {{row}, std::make_shared<bramah_lock>(std::move(lock))};
 }
 
+// Returns a call that ends with the wait for the lock on `path`. If any of its steps times out in a live session, the lock is
+// certainly not held, because the library gives back what is granted later.
+bramah_call* StartWait(const bramah_session& session, const char* path, Pending<Lock> wait) {
+  const auto explain = [link = Internal::LinkOf(*session.session), name = std::string(path)](const absl::Status& status) {
+    const bool is_late = Explain(status).word == "timed_out" && link->state() == SessionState::kActive;
+    return is_late ? NotGrantedInTime(name) : NameSessionEnd(*link, status);
+  };
+  return Start(std::move(wait), OutcomeOfGrant, /*changes=*/false, explain);
+}
+
 // Ends the call of bramah_lock_warn_before. The callback of Lock::WarnBefore owns the Warning. The library drops that callback
 // when the lock is released, and the destructor then fails the call, unless Give has ended it before.
 class Warning {
@@ -39,7 +49,7 @@ bramah_call* bramah_acquire(bramah_session* session, const char* path, const bra
   return Operate({{"session", session}, {"path", path}}, [&] {
     const absl::StatusOr<LockOptions> wanted = LockOptionsFrom(options);
     if (!wanted.ok()) return Ended(wanted.status());
-    return Start(session->session->AcquireAsync(path, *wanted), OutcomeOfGrant);
+    return StartWait(*session, path, session->session->AcquireAsync(path, *wanted));
   });
 }
 
@@ -47,7 +57,7 @@ bramah_call* bramah_lead(bramah_session* session, const char* path, const char* 
   return Operate({{"session", session}, {"path", path}, {"address", address}}, [&] {
     const absl::StatusOr<LockOptions> wanted = LockOptionsFrom(options);
     if (!wanted.ok()) return Ended(wanted.status());
-    return Start(LeadAsync(*session->session, path, address, *wanted), OutcomeOfGrant);
+    return StartWait(*session, path, LeadAsync(*session->session, path, address, *wanted));
   });
 }
 

@@ -3,6 +3,7 @@
 #include <pthread.h>
 
 #include <cstdlib>
+#include <string>
 
 #include "absl/time/clock.h"
 #include "bramah/internal/client/internal.h"
@@ -10,6 +11,7 @@
 #include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/client/recipes/keeper.h"
 #include "bramah/internal/client/recipes/recipe_steps.h"
+#include "core/base/problem.h"
 
 namespace bramah::c {
 namespace {
@@ -45,6 +47,17 @@ void Dispose(Loop& loop, std::shared_ptr<void> object, std::function<Pending<voi
 }
 
 }  // namespace
+
+absl::Status NameSessionEnd(const SessionLink& link, const absl::Status& status) {
+  if (status.ok()) return status;
+  const std::string word = Explain(status).word;
+  if (word != "cancelled" && !word.empty()) return status;
+  const SessionStatus session = link.status();
+  if (!link.closed() && session.state != SessionState::kEnded) return status;
+  const Problem why = Problem::FromLine(link.closed() ? WhyEnded(v1::END_CLOSED) : session.why);
+  return StatusWith(absl::StatusCode::kFailedPrecondition, link.closed() || link.abandoned() ? "no_session" : "session_expired",
+                    why.cause, why.remedy);
+}
 
 void LatestValue::Set(Outcome value, bool last) {
   const std::lock_guard lock(mutex_);
@@ -118,7 +131,15 @@ void bramah_keeper::StopWatches() {
 }
 
 bramah_member::~bramah_member() {
-  if (!left) bramah::Leave(bramah::Internal::OpenOf(file));
+  const bool was_member = Unregister();
+  if (was_member) bramah::Leave(bramah::Internal::OpenOf(file));
+}
+
+bool bramah_member::Unregister() {
+  const bool was_registered = registered_.exchange(false);
+  const bramah::OpenHandle& open = *bramah::Internal::OpenOf(file);
+  if (was_registered) open.link->RemoveMember(open.instance);
+  return was_registered;
 }
 
 void bramah_watch::Stop() {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "bramah/internal/c/call.h"
+#include "bramah/internal/client/session_link.h"
 #include "bramah/session_keeper.h"
 
 namespace bramah::c {
@@ -39,6 +40,10 @@ class LatestValue {
   std::shared_ptr<const Outcome> value_;  // Null before the first value.
   std::vector<Reader> readers_;
 };
+
+// The end of a session cancels its waits for locks and for changes. Returns an error that names that end if `status` is such a
+// cancellation, and `status` otherwise.
+absl::Status NameSessionEnd(const SessionLink& link, const absl::Status& status);
 
 }  // namespace bramah::c
 
@@ -83,14 +88,20 @@ struct bramah_lock : bramah::c::OfProcess {
   bramah::Lock lock;
 };
 
-// A member of a group. The destructor removes its file, unless the program has asked for that already.
+// A member of a group, which its session has registered. The destructor removes its file, unless the program has asked for that
+// already.
 struct bramah_member : bramah::c::OfProcess {
   explicit bramah_member(bramah::Handle joined) : file(std::move(joined)) {}
   bramah_member(const bramah_member&) = delete;
   ~bramah_member();
 
-  bramah::Handle file;             // The member's file in the group's directory.
-  std::atomic<bool> left = false;  // The program has called bramah_member_leave.
+  // Lets the session join under this name again. Returns false after the first call.
+  bool Unregister();
+
+  bramah::Handle file;  // The member's file in the group's directory.
+
+ private:
+  std::atomic<bool> registered_ = true;
 };
 
 // A watch: a subscription of the C++ library whose callback stores each value in `latest`.

@@ -2,7 +2,9 @@
 #include "bramah/internal/c/arguments.h"
 #include "bramah/internal/c/objects.h"
 #include "bramah/internal/client/asking.h"
+#include "bramah/internal/client/calls/open_handle.h"
 #include "bramah/internal/client/internal.h"
+#include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/client/recipes/keeper.h"
 #include "bramah/recipes.h"
 
@@ -23,6 +25,28 @@ bool IsLastValue(const T& value) {
   }
 }
 
+// DescriberFor returns the function that turns a value of a subscription into an Outcome. Only that of a session ends with it.
+auto DescriberFor(const SessionKeeper& /*keeper*/) { return kDefaultDescribe; }
+auto DescriberFor(const Session& session) {
+  return [weak = std::weak_ptr(Internal::LinkOf(session))]<class T>(const T& value) {
+    if constexpr (!std::is_same_v<T, SessionStatus>) {
+      const std::shared_ptr<SessionLink> link = weak.lock();
+      if (!value.ok() && link != nullptr) return OutcomeOf(NameSessionEnd(*link, value.status()));
+    }
+    return OutcomeOf(value);
+  };
+}
+
+// Returns an outcome that owns the member. A session that joins again gets its former file, which suits a retry after an unknown
+// outcome. But of two members with one file, either would remove the file of both.
+Outcome OutcomeOfJoin(Handle file) {
+  const OpenHandle& open = *Internal::OpenOf(file);
+  const bool is_new = open.link->AddMember(open.instance);
+  if (is_new) return {.object = std::make_shared<bramah_member>(std::move(file))};
+  return OutcomeOf(StatusWith(absl::StatusCode::kAlreadyExists, "exists", "this session has joined as " + open.name + " already",
+                              "close that member first"));
+}
+
 // Returns a call that has succeeded, and owns a new watch.
 bramah_call* EndedWithWatch(std::shared_ptr<LatestValue> latest, Subscription subscription) {
   return Ended(Outcome{.object = std::make_shared<bramah_watch>(std::move(latest), std::move(subscription))});
@@ -31,7 +55,9 @@ bramah_call* EndedWithWatch(std::shared_ptr<LatestValue> latest, Subscription su
 // Follows a bramah_subject in a Session or a SessionKeeper. Returns a call that owns the watch, whose values go to `latest`.
 template <class Source>
 bramah_call* FollowIn(Source& source, int subject, const char* path, const std::shared_ptr<LatestValue>& latest) {
-  const auto tell = [latest](const auto& value) { latest->Set(OutcomeOf(value), IsLastValue<Source>(value)); };
+  const auto tell = [latest, describe = DescriberFor(source)](const auto& value) {
+    latest->Set(describe(value), IsLastValue<Source>(value));
+  };
   if (subject == BRAMAH_FOLLOW_STATE) return EndedWithWatch(latest, source.FollowState(tell));
   if (const absl::Status status = CheckRequired({{"path", path}}); !status.ok()) return Ended(status);
   switch (subject) {
@@ -99,14 +125,13 @@ void bramah_watch_stop(bramah_watch* watch) {
 bramah_call* bramah_join(bramah_session* session, const char* directory, const char* name, const void* contents, size_t length) {
   return Operate({{"session", session}, {"directory", directory}, {"name", name}, {"contents", contents, length}}, [&] {
     const bool changes = session->can_send();
-    const auto describe = [](Handle file) { return Outcome{.object = std::make_shared<bramah_member>(std::move(file))}; };
-    return Start(JoinAsync(*session->session, directory, name, BytesOf(contents, length)), describe, changes);
+    return Start(JoinAsync(*session->session, directory, name, BytesOf(contents, length)), OutcomeOfJoin, changes);
   });
 }
 
 bramah_call* bramah_member_leave(bramah_member* member) {
   return Operate({{"member", member}}, [&] {
-    member->left = true;
+    member->Unregister();
     // The callback keeps a copy of the handle, which may outlive the member, because closing it would abort the removal.
     const Pending<void>::Promise promise;
     member->file.RemoveAsync().Then([promise, file = member->file](const absl::Status& removed) { promise.Set(removed); });

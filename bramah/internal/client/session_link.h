@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -132,7 +133,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   bool ending() const { return closed_by_ != 0 || state() == SessionState::kEnded; }
   // Only on the library's thread: an operator is ending it. Its locks stay certain for the rest of its lease.
   bool evicted() const { return reason_ == v1::END_BY_OPERATOR; }
-  // Only on the library's thread: the program has asked for its end.
+  // The program has asked for its end.
   bool closed() const { return closed_by_ != 0; }
   // Only on the library's thread: the session was opened with this answer.
   void Opened(const v1::Outcome& opened);
@@ -152,6 +153,9 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   Time CertainUntil() const;
   // Only on the library's thread: whether some handle of the session has the lock at this path within the cell.
   bool Holds(std::string_view path) const;
+  // Registers a member of a group by the instance of its file, or returns false if the session has that member already.
+  bool AddMember(uint64_t instance);
+  void RemoveMember(uint64_t instance);
   // Calls `use` if the cache can answer on this thread [D-105]. The session's steps wait meanwhile; `use` must not call the link.
   void PeekCache(const client::CacheQuery& read, absl::FunctionRef<void(const v1::Outcome&)> use) const;
 
@@ -164,6 +168,11 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
     uint32_t reason = 0;  // v1::SessionEnd
     std::string refusal;  // what a server had against this client last
     bool late = false;    // an answer was due and has not come
+  };
+  // The session has these once it is open.
+  struct Identity {
+    std::string token;
+    uint64_t id = 0;
   };
   struct UnansweredCall {
     std::string name;
@@ -241,20 +250,20 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   std::atomic<uint64_t> features_ = 0;  // bits of v1::Feature that a successful command has needed
   std::atomic<size_t> changes_ = 0;     // unanswered commands other than reads
   std::atomic<size_t> certainties_ = 0;  // So many calls of AfterCertainty wait.
+  std::atomic<uint64_t> closed_by_ = 0;  // The number of the latest question that closes the session, or 0.
 
   // Of this group. The client locks it for each step, so any thread may read the client's view while `belief_` is active.
   const std::shared_ptr<std::mutex> mutex_ = std::make_shared<std::mutex>();
   Belief belief_;
   bool abandoned_ = false;
-  std::string token_;
-  uint64_t id_ = 0;
+  Identity identity_;
   uint64_t cell_id_ = 0;
   std::string cell_;
+  std::set<uint64_t> members_;
 
   // ---- used on the thread of `loop_`
   UnansweredCalls asked_;            // and not answered
   uint64_t questions_ = 0;           // so many were asked
-  uint64_t closed_by_ = 0;           // number of the latest question that closes the session; 0: none
   Time limit_ = kNever;              // of those questions, the first
   BackgroundCalls background_;
   Closes closes_;

@@ -59,20 +59,19 @@ void SessionLink::Opened(const v1::Outcome& opened) {
   LearnCell();
   const std::string line = FormatToken({opened.session(), opened.nonce_high(), opened.nonce_low()});
   const std::lock_guard lock(*mutex_);
-  token_ = line.substr(0, line.size() - 1);
-  id_ = opened.session();
+  identity_ = {line.substr(0, line.size() - 1), opened.session()};
 }
 
 std::string SessionLink::token() const {
   if (loop_->inherited()) return "";
   const std::lock_guard lock(*mutex_);
-  return token_;
+  return identity_.token;
 }
 
 uint64_t SessionLink::id() const {
   if (loop_->inherited()) return 0;
   const std::lock_guard lock(*mutex_);
-  return id_;
+  return identity_.id;
 }
 
 uint64_t SessionLink::cell_id() const {
@@ -120,6 +119,16 @@ Time SessionLink::CertainUntil() const {
 }
 
 bool SessionLink::Holds(std::string_view path) const { return parts_->client != nullptr && parts_->client->view().Holds(path); }
+
+bool SessionLink::AddMember(uint64_t instance) {
+  const std::lock_guard lock(*mutex_);
+  return members_.insert(instance).second;
+}
+
+void SessionLink::RemoveMember(uint64_t instance) {
+  const std::lock_guard lock(*mutex_);
+  members_.erase(instance);
+}
 
 void SessionLink::PeekCache(const client::CacheQuery& read, absl::FunctionRef<void(const v1::Outcome&)> use) const {
   if (loop_->inherited() || loop_->delays_reads() || !order_.idle()) return;

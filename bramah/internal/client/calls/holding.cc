@@ -24,10 +24,7 @@ absl::Status NotAcquired(const OpenHandle& handle, const absl::Status& status) {
                       absl::StrCat(handle.name, " is locked by this session itself"),
                       "release that lock first, or pass it to the code that needs it");
   }
-  if (!late) return status;
-  return StatusWith(absl::StatusCode::kDeadlineExceeded, "lock_timeout",
-                    absl::StrCat("the lock on ", handle.name, " was not granted in time"),
-                    "allow more time, or see who holds it with 'bramah locks list'");
+  return late ? NotGrantedInTime(handle.name) : status;
 }
 
 // Who expects to be alone must not find others beside it, and who counts on so many must not wait for ever.
@@ -120,6 +117,12 @@ void FetchSequencer(const std::shared_ptr<Holding>& holding, Deadline until,
     }
     fetched(outcome->sequencer());
   });
+}
+
+absl::Status NotGrantedInTime(const std::string& name) {
+  return StatusWith(absl::StatusCode::kDeadlineExceeded, "lock_timeout",
+                    absl::StrCat("the lock on ", name, " was not granted in time"),
+                    "allow more time, or see who holds it with 'bramah locks list'");
 }
 
 absl::Status JudgeLockDelay(absl::Duration lock_delay) {

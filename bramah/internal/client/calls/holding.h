@@ -52,6 +52,8 @@ void AcquireOn(const std::shared_ptr<OpenHandle>& handle, bool owns_handle, cons
                const Pending<Lock>::Promise& promise);
 // Session::AcquireAsync, for who may outlive the Session.
 Pending<Lock> AcquireAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const LockOptions& options);
+// The error of a wait for the lock on `name` that has timed out in a live session.
+absl::Status NotGrantedInTime(const std::string& name);
 // kInvalidArgument if it is negative.
 absl::Status JudgeLockDelay(absl::Duration lock_delay);
 
