@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "net_real/tls/openssl_ptr.h"
+#include "net_real/tls/openssl_use.h"
 #include "net_real/tls/pem.h"
 #include "net_real/tls/tls_identity.h"
 
@@ -127,7 +128,7 @@ std::optional<Problem> MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL
   TlsIdentity self = IdentityOf(chain.found.front().get());
   if (self.cells.empty())
     return Problem{"the certificate names no replica or principal of a cell", "see 'bramah cert show', and issue another"};
-  std::shared_ptr<SSL_CTX> made(SSL_CTX_new(TLS_method()), SSL_CTX_free);
+  std::shared_ptr<SSL_CTX> made(SSL_CTX_new(TLS_method()), GuardedFree<SSL_CTX_free>());
   if (made == nullptr) {
     ERR_clear_error();
     return Problem{"OpenSSL offers no algorithms for TLS",

@@ -17,6 +17,7 @@
 #include "net_real/base/permissions.h"
 #include "net_real/base/words.h"
 #include "net_real/tls/certificate.h"
+#include "net_real/tls/openssl_use.h"
 #include "net_real/tls/pem.h"
 #include "net_real/tls/tls_context.h"
 
@@ -205,6 +206,8 @@ std::optional<Problem> TlsDirectory::Load(const Texts& texts, TlsSetup* setup) c
   setup->mode = *mode;
   if (!ParseRevoked(texts.revoked.text, &setup->revoked))
     return Problem{"a line of the file 'revoked' is not a serial number", "write one hexadecimal number on each line"};
+  const OpensslUse use;
+  if (!use.allowed()) return Problem{"this process is exiting and has cleaned up OpenSSL", "open its sessions earlier"};
   for (const X509Ptr& authority : CertificatesOf(texts.trusted.text).found)
     setup->trusted.push_back(AuthorityOf(authority.get()));
   setup->unused = KeepRevocations(setup);

@@ -14,6 +14,7 @@ namespace bramah::net_real {
 namespace {
 
 constexpr size_t kRecordBytes = 16 << 10;  // as much as the peer may say at a time
+constexpr char kProcessExits[] = "this process is exiting and has cleaned up OpenSSL; close its sessions earlier";
 
 // Why this end does not accept the peer's certificate.
 std::string JudgmentOf(long verdict) {
@@ -113,7 +114,10 @@ int TlsFilter::WriteOut(BIO* pipe, const char* from, size_t size, size_t* writte
 long TlsFilter::Control(BIO*, int command, long, void*) { return command == BIO_CTRL_FLUSH ? 1 : 0; }
 
 TlsFilter::TlsFilter(SSL_CTX* context, End end, uint64_t records_per_key)
-    : ssl_(SSL_new(context)), end_(end), records_per_key_(records_per_key) {
+    : end_(end), records_per_key_(records_per_key) {
+  const OpensslUse use;
+  if (use.allowed()) ssl_.reset(SSL_new(context));
+  if (ssl_ == nullptr) return;
   BIO* const pipe = BIO_new(Pipe());
   BIO_set_data(pipe, this);
   BIO_set_init(pipe, 1);
@@ -131,7 +135,14 @@ TlsFilter::TlsFilter(SSL_CTX* context, End end, uint64_t records_per_key)
   }
 }
 
+TlsIdentity TlsFilter::PeerIdentity() const {
+  const OpensslUse use;
+  return use.allowed() ? IdentityOfChain(SSL_get0_verified_chain(ssl_.get())) : TlsIdentity();
+}
+
 std::string TlsFilter::Handshake() {
+  const OpensslUse use;
+  if (!use.allowed() || ssl_ == nullptr) return kProcessExits;
   ERR_clear_error();
   const int result = SSL_do_handshake(ssl_.get());
   if (result != 1) return Judge(result);
@@ -166,12 +177,21 @@ std::string TlsFilter::Read(absl::FunctionRef<bool(std::string_view)> take) {
   }
   std::array<char, kRecordBytes> plain;
   while (true) {
-    ERR_clear_error();
     size_t got = 0;
-    const int result = SSL_read_ex(ssl_.get(), plain.data(), plain.size(), &got);
-    if (result != 1) return Judge(result);
+    std::string fault = ReadRecord(plain, &got);
+    if (got == 0) return fault;
     if (!take({plain.data(), got})) return {};
   }
+}
+
+std::string TlsFilter::ReadRecord(std::span<char> plain, size_t* got) {
+  const OpensslUse use;
+  if (!use.allowed()) return kProcessExits;
+  ERR_clear_error();
+  const int result = SSL_read_ex(ssl_.get(), plain.data(), plain.size(), got);
+  if (result == 1) return {};
+  *got = 0;
+  return Judge(result);
 }
 
 void TlsFilter::Seal(std::string_view plain) {
@@ -179,7 +199,8 @@ void TlsFilter::Seal(std::string_view plain) {
     early_.append(plain);
     return;
   }
-  if (plain.empty()) return;
+  const OpensslUse use;
+  if (plain.empty() || !use.allowed()) return;
   if (records_ >= records_per_key_ && SSL_key_update(ssl_.get(), SSL_KEY_UPDATE_NOT_REQUESTED) == 1) records_ = 0;
   records_ += (plain.size() + kRecordBytes - 1) / kRecordBytes;
   size_t written = 0;
@@ -187,7 +208,8 @@ void TlsFilter::Seal(std::string_view plain) {
 }
 
 void TlsFilter::Shutdown() {
-  if (!ready_ || (SSL_get_shutdown(ssl_.get()) & SSL_SENT_SHUTDOWN) != 0) return;
+  const OpensslUse use;
+  if (!ready_ || !use.allowed() || (SSL_get_shutdown(ssl_.get()) & SSL_SENT_SHUTDOWN) != 0) return;
   SSL_shutdown(ssl_.get());
   ERR_clear_error();
 }

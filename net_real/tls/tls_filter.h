@@ -6,11 +6,14 @@
 #include <openssl/ssl.h>
 
 #include <cstdint>
+#include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
 #include "net_real/tls/openssl_ptr.h"
+#include "net_real/tls/openssl_use.h"
 #include "net_real/tls/tls_identity.h"
 
 namespace bramah::net_real {
@@ -46,7 +49,7 @@ class TlsFilter {
   // The peer's certificate; null before ready().
   const X509* peer() const { return ready_ ? SSL_get0_peer_certificate(ssl_.get()) : nullptr; }
   // The same certificate with its verified chain. REQUIRES: ready().
-  TlsIdentity PeerIdentity() const { return IdentityOfChain(SSL_get0_verified_chain(ssl_.get())); }
+  TlsIdentity PeerIdentity() const;
 
  private:
   // Where the library reads and writes: what is here, without a copy.
@@ -56,13 +59,15 @@ class TlsFilter {
   static long Control(BIO* pipe, int command, long number, void* pointer);
 
   std::string Read(absl::FunctionRef<bool(std::string_view plain)> take);
+  // Decrypts the next bytes into `plain` and sets `got` to their number, which is 0 at the end of the input or after a fault.
+  std::string ReadRecord(std::span<char> plain, size_t* got);
   std::string Handshake();
   // Says what is wrong, after a call of the library that returned `result`; empty: nothing but that the peer has to say more.
   std::string Judge(int result);
 
   std::string_view in_;  // what Open was given and the library has not read yet
   std::string out_;
-  OpensslPtr<SSL, SSL_free> ssl_;
+  std::unique_ptr<SSL, GuardedFree<SSL_free>> ssl_;  // Null if the process was exiting when this filter was made.
   std::string early_;  // said before ready_
   bool ready_ = false;
   const End end_;
