@@ -2,6 +2,7 @@
 import contextlib
 import functools
 import inspect
+import threading
 import time
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Concatenate, Generic, ParamSpec, Self, TypeVar
@@ -108,10 +109,11 @@ class Lock(_Blocking, BaseLock):
     release = _waiting(operations.release)
 
     def __enter__(self) -> Self:
-        self._enter()
+        self._enter(threading.get_ident())
         return self
 
     def __exit__(self, kind: object, *failure: object) -> None:
+        self._leave()
         if self._released:
             return
         if self.held:
@@ -154,8 +156,12 @@ class Session(_Closing, BaseSession):
         self._handle = self._open().wait()
 
     def close(self) -> None:
-        """Ends the session and releases its locks. It waits at most a second for the cell, and may be repeated."""
-        _wait_briefly(self._close())
+        """Ends the session and releases its locks. It waits at most a second for the cell, and may be repeated.
+
+        If another thread is in a lock's block, the session is abandoned instead. A keeper's session stays open.
+        """
+        if self._keeper is None:
+            _wait_briefly(self._close(threading.get_ident()))
 
 
 class Keeper(_Closing, BaseKeeper):
@@ -193,5 +199,5 @@ class Keeper(_Closing, BaseKeeper):
             time.sleep(pause)
 
     def close(self) -> None:
-        """Ends the keeper with its session and its subscriptions. This frees its locks at once, so stop leading first."""
-        _wait_briefly(self._close())
+        """Ends the keeper with its subscriptions, and its session as Session.close does. It may be repeated."""
+        _wait_briefly(self._close(threading.get_ident()))

@@ -55,14 +55,29 @@ class Client(Local):
             None if tls is None else check.text(os.fspath(tls) if isinstance(tls, os.PathLike) else tls, "tls"),
             check.text(cell, "cell"), check.text(cell_id, "cell_id"), check.text(takes_over, "takes_over"),
             check.nanoseconds(timeout, "timeout"), 0, 0 if lease is None else check.nanoseconds(lease, "lease"))
-        self._blocks: set[Any] = set()  # The `async with` blocks of these locks are running.
+        # The locks whose blocks are running, each with its task or thread. A keeper shares them with its sessions.
+        self._blocks: dict[Any, object] = {}
         self._begin()
 
     def _begin(self) -> None:
         """Does the part of connecting that belongs into the constructor."""
 
+    def _is_closed(self) -> bool:
+        return self._closed
+
     def _why_ended(self) -> str:
-        return "this program closed the session" if self._closed else ""
+        return "this program closed the session" if self._is_closed() else ""
+
+    def _close(self, runner: object) -> Call[None]:
+        """Ends this for `runner`, a task or the id of a thread. The blocks of others go on, so their locks must stay taken."""
+        self._closed = True
+        for lock, its_runner in self._blocks.copy().items():
+            if its_runner != runner:
+                lib.bramah_lock_abandon(lock._pointer())
+        return Call(self._end(), nothing, ignore)
+
+    def _end(self) -> Any:
+        raise NotImplementedError
 
     def _follow(self, subject: int, path: bytes, decode: Callable[[Handle], T], absent: T) -> Watch[T]:
         raise NotImplementedError
@@ -86,14 +101,16 @@ class BaseSession(Client):
             raise SessionEnded("no_session", "the session is not open yet", "use `async with`, or await it first")
         return lib.bramah_call_session(self._handle)
 
-    def _close(self) -> Call[None]:
-        self._closed = True
-        return Call(lib.bramah_close(self._pointer()), nothing, ignore)
+    def _end(self) -> Any:
+        return lib.bramah_close(self._pointer())
+
+    def _is_closed(self) -> bool:
+        return (self._keeper or self)._closed
 
     def _why_ended(self) -> str:
         status = self.status
         why = status.why.partition("; ")[0] if status.state == values.State.ENDED else ""
-        return (self._keeper and self._keeper._why_ended()) or super()._why_ended() or why
+        return super()._why_ended() or why
 
     def _follow(self, subject: int, path: bytes, decode: Callable[[Handle], T], absent: T) -> Watch[T]:
         return Watch(Call(lib.bramah_follow(self._pointer(), subject, path), itself).wait(), self, decode, absent)
@@ -136,9 +153,8 @@ class BaseKeeper(Client):
             raise SessionEnded("no_session", "the keeper was closed", "start another")
         return lib.bramah_call_keeper(self._handle)
 
-    def _close(self) -> Call[None]:
-        self._closed = True
-        return Call(lib.bramah_keeper_stop(lib.bramah_call_keeper(self._handle)), nothing, ignore)
+    def _end(self) -> Any:
+        return lib.bramah_keeper_stop(lib.bramah_call_keeper(self._handle))
 
     def _follow(self, subject: int, path: bytes, decode: Callable[[Handle], T], absent: T) -> Watch[T]:
         handle = Call(lib.bramah_keeper_follow(self._pointer(), subject, path), itself).wait()

@@ -168,7 +168,7 @@ def keep_joining(self: BaseKeeper, directory: str, name: str, contents: check.By
 
 
 def current_session(self: BaseKeeper) -> Call[Owned]:
-    """Returns the current session, which the keeper owns. Without one, it waits for `timeout` and raises Unavailable."""
+    """Returns the current session, which only the keeper closes. Without one, it raises Unavailable after `timeout`."""
     return Call(lib.bramah_keeper_session(self._pointer()), lambda call: Owned(call, self))
 
 

@@ -88,22 +88,41 @@ class BaseLock(Local):
     def _loss(self, why: str) -> LockLost:
         return LockLost("lock_lost", f"the lock on {self.path} is lost: {why}", "treat the work done under it as interrupted")
 
-    def _give_up(self) -> LockLost:
-        """Releases the lock without waiting, because the cell may be unreachable. Returns the error that says so."""
+    def _explain_loss(self) -> LockLost:
         why = "this program released it" if self._released else self._session._why_ended()
         why = why or self._session.status.why.partition("; ")[0]
         why = why or ("the cell has not responded in time" if lib.bramah_lock_certain_for(self._pointer()) else
                       "its file was removed, or its lease lapsed")
-        self._lost = True
-        self._release()
         return self._loss(why)
 
-    def _enter(self) -> None:
+    def abandon(self) -> None:
+        """Gives the lock up while work under it may still run. Others get it only after `certain_for` and the lock-delay."""
+        self._released = True
+        lib.bramah_lock_abandon(self._pointer())
+
+    def _give_up(self) -> LockLost:
+        """Ends a block whose lock is lost or in doubt, without waiting for the cell. Returns the error that says so."""
+        error = self._explain_loss()
+        self._lost = True
+        self.abandon()
+        return error
+
+    def _enter(self, runner: object) -> None:
+        """Begins a block, which `runner` runs: a task, or the id of a thread."""
         if self._entered:
             raise WrongType("wrong_type", f"this lock on {self.path} was used in a block before", "call session.lock again")
         self._entered = True
-        if not self.held:
-            raise self._give_up()
+        # Closing sets its flag before it looks for blocks, so either it finds this block, or the block sees the flag.
+        self._session._blocks[self] = runner
+        if self._session._is_closed() or not self.held:
+            self._leave()
+            error = self._explain_loss()
+            self._lost = True
+            self._release()  # No work has begun, so the lock-delay is not needed.
+            raise error
+
+    def _leave(self) -> None:
+        self._session._blocks.pop(self, None)
 
 
 class BaseMember(Local):

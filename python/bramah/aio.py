@@ -66,14 +66,14 @@ async def _close(client: BaseSession | BaseKeeper) -> None:
     """Ends `client`. Other tasks of this event loop that hold its locks are cancelled first, and get their time to stop."""
     client._closed = True
     try:
-        others = [lock for lock in client._blocks.copy() if lock._task.get_loop() is asyncio.get_running_loop() and
-                  lock._task is not asyncio.current_task() and not lock._released]
+        others = [lock for lock, task in client._blocks.copy().items() if not lock._released and
+                  lock._task.get_loop() is asyncio.get_running_loop() and task is not asyncio.current_task()]
         for lock in others:
             lock._interrupt()
         if others:
             await asyncio.wait([lock._exited for lock in others], timeout=_MARGIN_MAX)
     finally:
-        closing = client._close()
+        closing = client._close(asyncio.current_task())
     await _wait_briefly(closing)
 
 
@@ -172,15 +172,15 @@ class Lock(_Block, BaseLock):
     release = _waiting(operations.release)
 
     async def __aenter__(self) -> Self:
-        self._enter()
         task = asyncio.current_task()
         assert task is not None
-        self._task, self._cancelling, self._interrupted = task, task.cancelling(), False
+        if not self._entered:
+            self._task, self._cancelling, self._interrupted = task, task.cancelling(), False
+        self._enter(task)
         margin = min(self._session.status.lease / 4, _MARGIN_MAX)
         self._warning = lib.bramah_lock_warn_before(self._pointer(), int(margin * 1e9))
         self._withdraw = when_ended(self._warning, self._interrupt)
         self._exited: asyncio.Future[None] = task.get_loop().create_future()
-        self._session._blocks.add(self)
         return self
 
     def _interrupt(self) -> None:
@@ -190,7 +190,7 @@ class Lock(_Block, BaseLock):
     async def __aexit__(self, *failure: Any) -> None:
         self._withdraw()
         self._exited.set_result(None)
-        self._session._blocks.discard(self)
+        self._leave()
         # A cancellation from elsewhere takes precedence.
         only_ours = self._interrupted and self._task.uncancel() <= self._cancelling and failure[0] is asyncio.CancelledError
         if not self._interrupted and self._released:
@@ -241,8 +241,11 @@ class Session(_Closing, BaseSession):
         return self.__aenter__().__await__()
 
     async def close(self) -> None:
-        """Ends the session and releases its locks, after cancelling their blocks in other tasks. It may be repeated."""
-        if self._handle is not None:
+        """Ends the session and releases its locks. It may be repeated. A keeper's session stays open.
+
+        If other tasks are in the blocks of its locks, it cancels them, and then abandons the session instead.
+        """
+        if self._handle is not None and self._keeper is None:
             await _close(self)
 
 
@@ -281,5 +284,5 @@ class Keeper(_Closing, BaseKeeper):
             await asyncio.sleep(pause)
 
     async def close(self) -> None:
-        """Ends the keeper with its session and its subscriptions, after cancelling its leaders. It may be repeated."""
+        """Ends the keeper with its subscriptions, and its session as Session.close does. It may be repeated."""
         await _close(self)

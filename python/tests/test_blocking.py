@@ -187,7 +187,7 @@ def test_a_keeper_leads_again_after_losing_its_session(session, top):
     def work(lock):
         fences.append(lock.fence)
         if len(fences) == 1:
-            keeper.session().close()
+            bramah.Session(takes_over=keeper.session().token, former_is_gone=True).close()
         return session.add(top + "/n", 1, if_held=lock)
 
     with bramah.Keeper() as keeper, keeper.join(top + "/group", "me") as joined, keeper.follow(top + "/n") as files:

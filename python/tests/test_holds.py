@@ -1,0 +1,133 @@
+"""How a hold ends: only work that has ended releases its lock, and a holder learns of its loss."""
+import asyncio
+import concurrent.futures
+import contextlib
+import threading
+
+import bramah
+import bramah.aio
+import pytest
+
+DELAY = 60  # No test waits for this lock-delay, so a lock that is free has been released.
+
+
+def is_free(session, path):
+    try:
+        session.lock(path, timeout=0).release()
+    except bramah.LockTimeout:
+        return False
+    return True
+
+
+def fate_of(session, path):
+    """Waits until the lock has no holder, and tells whether its lock-delay applies."""
+    while session.stat(path).holder_count > 0:
+        pass
+    return "released" if is_free(session, path) else "delayed"
+
+
+@contextlib.contextmanager
+def block_in_thread(session, path):
+    """Keeps another thread in the block of a lock. Yields that lock, and the future of the thread."""
+    entered, may_leave = concurrent.futures.Future(), threading.Event()
+
+    def hold():
+        with session.lock(path, lock_delay=DELAY) as lock:
+            entered.set_result(lock)
+            may_leave.wait()
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        holder = pool.submit(hold)
+        try:
+            yield entered.result(60), holder
+        finally:
+            may_leave.set()
+
+
+def run(body):
+    asyncio.run(asyncio.wait_for(body(), 60))
+
+
+async def until_cancelled():
+    await asyncio.Event().wait()
+
+
+def test_a_borrowed_session_never_closes(session, top):
+    with bramah.Keeper() as keeper, block_in_thread(keeper.session(), top + "/job") as (lock, holder):
+        with keeper.session() as borrowed:
+            borrowed.close()
+        borrowed.write(top + "/f", b"", if_held=lock)
+    holder.result()
+    assert is_free(session, top + "/job")
+
+
+def test_a_borrowed_session_cancels_no_block(top):
+    async def body():
+        async with bramah.aio.Keeper() as keeper, (await keeper.session()).lock(top + "/job") as lock:
+            async def request():
+                async with keeper.session() as borrowed:
+                    await borrowed.list(top)
+            await asyncio.create_task(request())
+            await lock.write(b"still held")
+    run(body)
+
+
+@pytest.mark.parametrize("kind", [bramah.Session, bramah.Keeper])
+def test_closing_under_another_threads_block_keeps_its_lock_taken(session, top, kind):
+    client = kind(lease=2)
+    with block_in_thread(client.session() if kind is bramah.Keeper else client, top + "/job") as (lock, holder):
+        client.close()
+        assert not lock.held
+        assert fate_of(session, top + "/job") == "delayed"
+    with pytest.raises(bramah.LockLost, match="closed the session"):
+        holder.result()
+
+
+def test_closing_in_ones_own_block_releases_at_once(session, top):
+    other = bramah.Session()
+    with pytest.raises(bramah.LockLost), other.lock(top + "/job", lock_delay=DELAY):
+        other.close()
+    assert fate_of(session, top + "/job") == "released"
+
+
+def test_an_abandoned_lock_is_delayed_and_its_session_lives_on(session, top):
+    with bramah.Session(lease=2) as other:
+        with other.lock(top + "/job", lock_delay=DELAY) as lock:
+            lock.abandon()
+        assert fate_of(session, top + "/job") == "delayed"
+        other.write(top + "/f", b"")
+
+
+@pytest.mark.parametrize("end, fate", [("return", "released"), ("exception", "released"), ("cancel", "released"),
+                                       ("close", "delayed")])
+def test_only_a_block_that_the_package_has_interrupted_delays_its_lock(session, top, end, fate):
+    async def body():
+        async with bramah.aio.Session(lease=2) as other:
+            async def hold():
+                async with other.lock(top + "/job", lock_delay=DELAY):
+                    entered.set()
+                    await result
+            entered, result = asyncio.Event(), asyncio.get_running_loop().create_future()
+            holder = asyncio.create_task(hold())
+            await entered.wait()
+            if end == "close":
+                await other.close()
+            else:
+                {"return": lambda: result.set_result(None), "exception": lambda: result.set_exception(KeyError),
+                 "cancel": holder.cancel}[end]()
+            await asyncio.gather(holder, return_exceptions=True)
+    run(body)
+    assert fate_of(session, top + "/job") == fate
+
+
+def test_a_block_that_an_outage_has_interrupted_delays_its_lock(bramah_cell):
+    async def body():
+        async with bramah.aio.Session(lease=4) as other:
+            with pytest.raises(bramah.LockLost):
+                async with other.lock("/ls/local/job", lock_delay=DELAY):
+                    await asyncio.to_thread(bramah_cell.pause)
+                    await until_cancelled()
+            bramah_cell.resume()
+    run(body)
+    with bramah.Session(timeout=60) as session:
+        assert fate_of(session, "/ls/local/job") == "delayed"
