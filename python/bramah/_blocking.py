@@ -108,6 +108,19 @@ class Lock(_Blocking, BaseLock):
     sequencer = _waiting(operations.sequencer)
     release = _waiting(operations.release)
 
+    def wait_for_loss(self, *, before: float = 0, timeout: float | None = None) -> bool:
+        """Waits until the lock is certain for at most `before` seconds, which includes its loss and its release.
+
+        Returns True then, and False after `timeout`.
+        """
+        deadline = time.monotonic() + check.nanoseconds(timeout, "timeout") / 1e9
+        while pause := self._pause_before_loss(before):
+            left = deadline - time.monotonic()
+            if left <= 0:
+                return False
+            time.sleep(min(pause, left))
+        return True
+
     def __enter__(self) -> Self:
         self._enter(threading.get_ident())
         return self
@@ -194,7 +207,7 @@ class Keeper(_Closing, BaseKeeper):
                         result.close()
                         raise WrongType("wrong_type", f"`work` returns a {type(result).__name__}", remedy)
                     return result
-            except Error as error:
+            except (Error, ExceptionGroup) as error:
                 pause = attempts.pause_after(error)
             time.sleep(pause)
 

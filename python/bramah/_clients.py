@@ -3,7 +3,7 @@ import ctypes
 import logging
 import os
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Self, TypeVar
 
 from bramah import _arguments as check
@@ -161,6 +161,23 @@ class BaseKeeper(Client):
         return Watch(handle, self, decode, absent)
 
 
+def _parts_of(error: BaseException) -> Iterator[BaseException]:
+    if isinstance(error, BaseExceptionGroup):
+        for part in error.exceptions:
+            yield from _parts_of(part)
+    else:
+        yield error
+
+
+def _is_final(error: BaseException, lock: BaseLock | None) -> bool:
+    """Whether another attempt to lead would fail again, or the error is the work's own. `lock` is None before an election."""
+    if not isinstance(error, Error) or error.code == "inherited":
+        return True
+    if lock is None:
+        return isinstance(error, (InvalidArgument, WrongType, PermissionDenied, NotFound)) or error.code == "other_permits"
+    return not lock._lost and not isinstance(error, (LockLost, OutcomeUnknown, Unavailable))
+
+
 class Attempts:
     """What Keeper.lead does between two attempts to lead."""
 
@@ -173,16 +190,13 @@ class Attempts:
         self._lock, lock._doubt_is_final = lock, True
         return lock
 
-    def pause_after(self, error: Error) -> float:
-        """Returns the seconds until the next attempt. Raises `error` if that would fail again, or is the work's own."""
+    def pause_after(self, error: Exception) -> float:
+        """Returns the seconds until the next attempt. Raises `error`, which may be a group, if any part of it is final."""
         lock, self._lock = self._lock, None
-        if lock is None:
-            final = isinstance(error, (InvalidArgument, WrongType, PermissionDenied, NotFound)) or error.code == "other_permits"
-        else:
-            final = not lock._lost and not isinstance(error, (LockLost, OutcomeUnknown, Unavailable))
-        if final or self._keeper._closed or error.code == "inherited":
+        parts = list(_parts_of(error))
+        if self._keeper._closed or any(_is_final(part, lock) for part in parts):
             raise error
-        logging.getLogger("bramah").warning("not the leader: %s", error)
+        logging.getLogger("bramah").warning("not the leader: %s", parts[0])
         closely = time.monotonic() - self._failed_at < 3 * max(self._pause, 1)
         self._pause, self._failed_at = min(2 * self._pause, 10) if closely and self._pause else 0.05, time.monotonic()
         return self._pause

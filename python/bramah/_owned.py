@@ -8,10 +8,13 @@ import warnings
 from collections.abc import Callable
 from typing import Any, NamedTuple, NoReturn
 
+from bramah import _arguments as check
 from bramah import _values as values
 from bramah._call import Call, ignore, nothing
 from bramah._errors import Error, LockLost, SessionEnded, WrongType
 from bramah._native import Handle, lib
+
+_LOOK_EVERY = 0.05  # A wait for the loss of a lock notices a sudden one, as by a removal, within so many seconds.
 
 
 def warn_of_drop(what: str) -> None:
@@ -72,6 +75,11 @@ class BaseLock(Local):
     def held(self) -> bool:
         """Whether this process certainly holds the lock now. False is final, unless the session is only in jeopardy."""
         return self.certain_for > 0
+
+    def _pause_before_loss(self, before: float) -> float:
+        """Returns the seconds until wait_for_loss looks at the lock again, or 0 if its wait is over."""
+        check.nanoseconds(before, "before", most=60)
+        return max(0.0, min(self.certain_for - before, _LOOK_EVERY))
 
     def _pointer(self) -> Any:
         return lib.bramah_call_lock(self._handle)

@@ -9,6 +9,7 @@ import asyncio
 import contextlib
 import functools
 import inspect
+import logging
 from collections.abc import Awaitable, Callable, Coroutine, Generator
 from typing import Any, Concatenate, Generic, NoReturn, ParamSpec, Self, TypeVar, cast
 
@@ -29,6 +30,9 @@ P = ParamSpec("P")
 Managed = TypeVar("Managed", bound="_Block")
 
 _MARGIN_MAX = 3.0  # A lock's block is cancelled a quarter of the lease before the lock can be lost, but at most so many seconds.
+_INSIST_EVERY = 0.1  # A block that has not ended in that time is cancelled again at this interval, in seconds.
+
+_log = logging.getLogger("bramah")
 
 
 def _waiting(operation: Callable[Concatenate[S, P], Call[T]]) -> Callable[Concatenate[S, P], Coroutine[Any, Any, T]]:
@@ -165,34 +169,62 @@ class Lock(_Block, BaseLock):
     """An acquired lock. It is released at the end of its block, by `release`, or when the last reference to it is dropped.
 
     Its block is cancelled, as by asyncio.timeout, before the lock can be lost, and then raises LockLost. The body has a quarter
-    of the lease to stop, at most 3 s. `fence` is the fencing token, and `permit` the number of a semaphore's permit.
+    of the lease to stop, at most 3 s, and is then cancelled again and again. `fence` is the fencing token, and `permit` the
+    number of a semaphore's permit.
     """
     write = _waiting(operations.write_lock_file)
     sequencer = _waiting(operations.sequencer)
     release = _waiting(operations.release)
+    _interrupted = False  # The block was told to stop.
+    _cancelled = False  # Its task was still there to be cancelled.
+
+    async def wait_for_loss(self, *, before: float = 0) -> None:
+        """Returns once the lock is certain for at most `before` seconds, which includes its loss and its release."""
+        while pause := self._pause_before_loss(before):
+            await asyncio.sleep(pause)
 
     async def __aenter__(self) -> Self:
         task = asyncio.current_task()
         assert task is not None
         if not self._entered:
-            self._task, self._cancelling, self._interrupted = task, task.cancelling(), False
+            self._task, self._cancelling = task, task.cancelling()
         self._enter(task)
-        margin = min(self._session.status.lease / 4, _MARGIN_MAX)
-        self._warning = lib.bramah_lock_warn_before(self._pointer(), int(margin * 1e9))
+        self._margin = min(self._session.status.lease / 4, _MARGIN_MAX)
+        self._warning = lib.bramah_lock_warn_before(self._pointer(), int(self._margin * 1e9))
         self._withdraw = when_ended(self._warning, self._interrupt)
         self._exited: asyncio.Future[None] = task.get_loop().create_future()
+        task.add_done_callback(self._tell_of_ended_task)
         return self
 
+    def _tell_of_ended_task(self, task: object) -> None:
+        if not self._released and not self._exited.done():
+            _log.error("the block of the lock on %s cannot be cancelled, because the task that entered it has ended; "
+                       "enter it in the task that does the work, or stop the work after lock.wait_for_loss()", self.path)
+
     def _interrupt(self) -> None:
-        if not self._released and not self._interrupted:
-            self._interrupted = self._task.cancel()
+        if self._released or self._interrupted:
+            return
+        self._interrupted = True
+        fate = "its block cannot be cancelled" if self._task.done() else f"its block in {self._task.get_name()} is cancelled"
+        _log.warning("%s, and %s; stop any other task or thread that works under it", self._explain_loss().cause, fate)
+        self._cancelled = self._task.cancel()
+        self._task.get_loop().call_later(self._margin, self._insist)
+
+    def _insist(self) -> None:
+        """Cancels the block again, because code may swallow a cancellation, as asyncio.wait_for does in Python 3.11."""
+        if self._exited.done() or self._task.done():
+            return
+        self._task.uncancel()  # All cancellations by this lock count as one.
+        self._task.cancel()
+        self._task.get_loop().call_later(_INSIST_EVERY, self._insist)
 
     async def __aexit__(self, *failure: Any) -> None:
         self._withdraw()
         self._exited.set_result(None)
+        self._task.remove_done_callback(self._tell_of_ended_task)
         self._leave()
         # A cancellation from elsewhere takes precedence.
-        only_ours = self._interrupted and self._task.uncancel() <= self._cancelling and failure[0] is asyncio.CancelledError
+        only_ours = self._cancelled and self._task.uncancel() <= self._cancelling and failure[0] is asyncio.CancelledError
         if not self._interrupted and self._released:
             return
         if not self._interrupted and self.held:
@@ -266,7 +298,7 @@ class Keeper(_Closing, BaseKeeper):
         """Runs for leader, and awaits `work` after each election. Returns its result once it has ended with the lock held.
 
         `work` is cancelled before the lock can be lost. That is logged, and `lead` runs for leader again. So it does after an
-        outage, and if `work` raises LockLost, OutcomeUnknown or Unavailable.
+        outage, and if `work` raises LockLost, OutcomeUnknown or Unavailable, or a group of only these.
         """
         remedy = "pass a coroutine function that takes the lock"
         if not callable(work):
@@ -279,7 +311,7 @@ class Keeper(_Closing, BaseKeeper):
                     if not inspect.isawaitable(working := work(lock)):
                         raise WrongType("wrong_type", "`work` returns nothing that can be awaited", remedy)
                     return await cast(Awaitable[T], working)
-            except Error as error:
+            except (Error, ExceptionGroup) as error:
                 pause = attempts.pause_after(error)
             await asyncio.sleep(pause)
 

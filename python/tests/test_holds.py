@@ -131,3 +131,67 @@ def test_a_block_that_an_outage_has_interrupted_delays_its_lock(bramah_cell):
     run(body)
     with bramah.Session(timeout=60) as session:
         assert fate_of(session, "/ls/local/job") == "delayed"
+
+
+def test_a_block_is_cancelled_until_it_has_ended(top, caplog):
+    async def body():
+        async with bramah.aio.Session(lease=2) as other:
+            with pytest.raises(bramah.LockLost):
+                async with other.lock(top + "/job"):
+                    other.abandon()
+                    for _ in range(3):
+                        with pytest.raises(asyncio.CancelledError):
+                            await until_cancelled()
+                    await until_cancelled()
+            assert asyncio.current_task().cancelling() == 0
+    run(body)
+    assert caplog.text.count("stop any other task") == 1
+
+
+def test_a_block_whose_task_has_ended_says_that_it_cannot_be_cancelled(top, caplog):
+    async def body():
+        async with bramah.aio.Session() as other:
+            with pytest.raises(bramah.LockLost):
+                async with contextlib.AsyncExitStack() as stack:
+                    lock, = await asyncio.gather(stack.enter_async_context(other.lock(top + "/job")))
+                    await other.stat(top)
+                    assert "the task that entered it has ended" in caplog.text
+                    await asyncio.gather(other.remove(top + "/job"), lock.wait_for_loss())
+            assert asyncio.current_task().cancelling() == 0
+    run(body)
+
+
+def test_a_thread_can_wait_for_the_loss_of_its_lock(session, top):
+    lock = session.lock(top + "/job")
+    assert not lock.wait_for_loss(timeout=0.01)
+    assert lock.wait_for_loss(before=60, timeout=0)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        lost = pool.submit(lock.wait_for_loss)
+        session.remove(top + "/job")
+        assert lost.result(60)
+
+
+@pytest.mark.parametrize("other, leads_again", [(bramah.Unavailable("unavailable", "", ""), True), (KeyError(), False),
+                                                (bramah.NotFound("not_found", "", ""), False)])
+def test_a_leader_treats_a_group_of_errors_as_it_treats_each(top, other, leads_again):
+    errors = []
+
+    def work(lock):
+        if errors:
+            raise errors.pop()
+
+    async def serve(lock):
+        work(lock)
+
+    async def body():
+        async with bramah.aio.Keeper() as keeper:
+            await keeper.lead(top + "/primary", "me", serve)
+
+    def lead():
+        with bramah.Keeper() as keeper:
+            keeper.lead(top + "/primary", "me", work)
+
+    for attempt in [lead, lambda: run(body)]:
+        errors.append(ExceptionGroup("", [bramah.OutcomeUnknown("timed_out", "", ""), ExceptionGroup("", [other])]))
+        with contextlib.nullcontext() if leads_again else pytest.raises(ExceptionGroup):
+            attempt()
