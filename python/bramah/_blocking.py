@@ -12,6 +12,7 @@ from bramah import _operations as operations
 from bramah._call import Call, ignore
 from bramah._clients import CLOSE_TIMEOUT, Attempts, BaseKeeper, BaseSession
 from bramah._errors import Error, WrongType
+from bramah._exit_guard import GuardedExit, arm
 from bramah._owned import BaseLock, BaseMember, Local, Owned
 from bramah._watch import Over, Retry, Watch
 
@@ -123,6 +124,7 @@ class Lock(_Blocking, BaseLock):
 
     def __enter__(self) -> Self:
         self._enter(threading.get_ident())
+        arm(self)
         return self
 
     def __exit__(self, kind: object, *failure: object) -> None:
@@ -134,6 +136,10 @@ class Lock(_Blocking, BaseLock):
         error = self._give_up()
         if kind is None:
             raise error
+
+    _guard = None
+    if not TYPE_CHECKING:
+        __exit__ = GuardedExit(__exit__)
 
 
 class Member(_Closing, BaseMember):

@@ -2,6 +2,9 @@
 import asyncio
 import concurrent.futures
 import contextlib
+import inspect
+import itertools
+import sys
 import threading
 
 import bramah
@@ -195,3 +198,28 @@ def test_a_leader_treats_a_group_of_errors_as_it_treats_each(top, other, leads_a
         errors.append(ExceptionGroup("", [bramah.OutcomeUnknown("timed_out", "", ""), ExceptionGroup("", [other])]))
         with contextlib.nullcontext() if leads_again else pytest.raises(ExceptionGroup):
             attempt()
+
+
+def test_an_exception_at_any_line_of_a_blocks_end_releases_its_lock(session, top):
+    def raise_later(frame, event, argument):
+        if next(events) == moment:
+            raise KeyboardInterrupt
+        return raise_later
+
+    tracebacks = []  # A program may keep them, and their frames refer to the lock.
+    for moment in range(12):
+        events = itertools.count()
+        with pytest.raises(KeyboardInterrupt) as raised, session.lock(top + "/job", timeout=30) as lock:
+            sys.settrace(raise_later)
+        tracebacks.append(raised)
+        assert not lock.held
+
+
+def test_looking_at_a_lock_does_not_release_it(session, top):
+    lock = session.lock(top + "/job")
+    inspect.getmembers(lock)
+    with contextlib.ExitStack() as stack:
+        stack.enter_context(lock)
+        inspect.getmembers(lock)
+        assert lock.held
+    assert is_free(session, top + "/job")
