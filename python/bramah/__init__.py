@@ -19,6 +19,8 @@ __all__ = [
     "PermissionDenied", "Session", "SessionEnded", "Stat", "State", "Status", "Subscription", "Unavailable", "WrongType", "aio",
 ]
 
+__version__ = "0.6"
+
 # Tracebacks and help() show the public names.
 for _name in __all__[:-1]:
     globals()[_name].__module__ = __name__

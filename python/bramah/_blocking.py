@@ -159,6 +159,7 @@ class Session(_Closing, BaseSession):
     list_locks = _waiting(operations.list_locks)
     read = _waiting(operations.read)
     stat = _waiting(operations.stat)
+    exists = _waiting(operations.exists)
     list = _waiting(operations.list_directory)
     write = _waiting(operations.write)
     add = _waiting(operations.add)
@@ -186,7 +187,7 @@ class Session(_Closing, BaseSession):
 class Keeper(_Closing, BaseKeeper):
     """Keeps a session open for a long-running service: whenever it ends, the keeper opens another and resumes subscriptions.
 
-    The constructor takes the options of Session, and returns at once.
+    The constructor takes the options of Session, and returns at once. In the child of a fork, the keeper opens another session.
     """
     session = _making(Session._of_keeper, operations.current_session)
     join = _following(operations.keep_joining)

@@ -2,7 +2,9 @@
 import ctypes
 import logging
 import os
+import sys
 import time
+import warnings
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Self, TypeVar
 
@@ -22,9 +24,15 @@ AnyLock = TypeVar("AnyLock", bound=BaseLock)
 CLOSE_TIMEOUT = 1.0  # The end of a block waits so many seconds for the cell. The library goes on trying afterwards.
 
 
+def _warn_under_gevent() -> None:
+    monkey = sys.modules.get("gevent.monkey")
+    if monkey is not None and monkey.is_anything_patched():
+        warnings.warn("bramah does not support gevent: a call blocks all greenlets of its thread, even the holder of the lock "
+                      "that it waits for; use threads or asyncio", RuntimeWarning, stacklevel=3)
+
+
 class Client(Local):
     """A session or a keeper."""
-    _handle: Handle | None = None
     _closed = False
 
     def __init__(self, endpoints: str | Sequence[str] | None = None, *, proxies: str | Sequence[str] | None = None,
@@ -45,6 +53,7 @@ class Client(Local):
         takes_over: the Session.token of an earlier run. That session ends first, when its lease expires.
         former_is_gone: end that session at once. This is safe only if its process is certainly dead.
         """
+        _warn_under_gevent()
         if timeout == 0 or lease == 0:
             raise InvalidArgument("bad_option", "the timeout or the lease is zero", "pass a few seconds, or leave it out")
         self._options = c.Options(
@@ -84,6 +93,7 @@ class Client(Local):
 
 
 class BaseSession(Client):
+    _handle: Handle | None = None
     _keeper: "BaseKeeper | None" = None
 
     @classmethod
@@ -146,15 +156,19 @@ class BaseSession(Client):
 
 class BaseKeeper(Client):
     def _begin(self) -> None:
-        self._handle = Call(lib.bramah_keeper_start(self._options), itself).wait()
+        self._started: dict[int, Handle] = {}  # The child of a fork starts a keeper of its own, so the key is a process id.
+        self._pointer()
 
     def _pointer(self) -> Any:
         if self._closed:
             raise SessionEnded("no_session", "the keeper was closed", "start another")
-        return lib.bramah_call_keeper(self._handle)
+        process = os.getpid()
+        if process not in self._started:  # Of two threads that get here, setdefault keeps the keeper of the first.
+            self._started.setdefault(process, Call(lib.bramah_keeper_start(self._options), itself).wait())
+        return lib.bramah_call_keeper(self._started[process])
 
     def _end(self) -> Any:
-        return lib.bramah_keeper_stop(lib.bramah_call_keeper(self._handle))
+        return lib.bramah_keeper_stop(lib.bramah_call_keeper(self._started.get(os.getpid())))
 
     def _follow(self, subject: int, path: bytes, decode: Callable[[Handle], T], absent: T) -> Watch[T]:
         handle = Call(lib.bramah_keeper_follow(self._pointer(), subject, path), itself).wait()
@@ -184,6 +198,7 @@ class Attempts:
     def __init__(self, keeper: BaseKeeper) -> None:
         self._keeper, self._pause, self._failed_at = keeper, 0.0, 0.0
         self._lock: BaseLock | None = None
+        self._process = os.getpid()  # A child that the work has forked must not become another candidate.
 
     def elected(self, lock: AnyLock) -> AnyLock:
         """A leader that has once seen its lock in doubt has begun to stop, so the lock stays lost."""
@@ -194,7 +209,7 @@ class Attempts:
         """Returns the seconds until the next attempt. Raises `error`, which may be a group, if any part of it is final."""
         lock, self._lock = self._lock, None
         parts = list(_parts_of(error))
-        if self._keeper._closed or any(_is_final(part, lock) for part in parts):
+        if self._keeper._closed or os.getpid() != self._process or any(_is_final(part, lock) for part in parts):
             raise error
         logging.getLogger("bramah").warning("not the leader: %s", parts[0])
         closely = time.monotonic() - self._failed_at < 3 * max(self._pause, 1)

@@ -10,7 +10,7 @@ class Error(Exception):
     """
 
     def __init__(self, code: str, cause: str, remedy: str) -> None:
-        super().__init__(code, cause, remedy)
+        Exception.__init__(self, code, cause, remedy)  # A subclass of OSError would take these for an errno and a file name.
         self.code, self.cause, self.remedy = code, cause, remedy
 
     def __str__(self) -> str:
@@ -41,7 +41,7 @@ class PermissionDenied(Error):
     """An ACL forbids the call, or the certificate was rejected."""
 
 
-class LockTimeout(Error):
+class LockTimeout(Error, TimeoutError):
     """The lock was not granted in time. The session neither holds it nor waits for it."""
 
 

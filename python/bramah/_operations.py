@@ -8,7 +8,7 @@ from bramah import _values as values
 from bramah._batch import Batch
 from bramah._call import Call, itself, nothing
 from bramah._clients import BaseKeeper, BaseSession, Client
-from bramah._errors import InvalidArgument
+from bramah._errors import Error, InvalidArgument
 from bramah._native import Handle, lib
 from bramah._owned import BaseLock, Owned
 from bramah._watch import Watch
@@ -72,6 +72,15 @@ def read(self: BaseSession, path: str, *, stale: bool = False) -> Call[values.Fi
 def stat(self: BaseSession, path: str, *, stale: bool = False) -> Call[values.Stat]:
     """Returns a node's metadata, or raises NotFound."""
     return Call(lib.bramah_stat(self._pointer(), check.text(path), check.flag(stale, "stale", c.STALE)), values.stat)
+
+
+def exists(self: BaseSession, path: str, *, stale: bool = False) -> Call[bool]:
+    """Returns whether there is a file or a directory at `path`."""
+    def absent(call: Handle, error: Error) -> bool:
+        if error.code not in ["not_found", "not_a_directory"]:
+            raise error
+        return False
+    return Call(lib.bramah_stat(self._pointer(), check.text(path), check.flag(stale, "stale", c.STALE)), lambda _: True, absent)
 
 
 def list_directory(self: BaseSession, path: str, *, stale: bool = False) -> Call[list[values.Entry]]:

@@ -113,8 +113,7 @@ def test_a_forked_child_holds_nothing_and_opens_its_own_session(top, run_python)
             assert not lock.held and session.status.state == bramah.State.ENDED
             own = bramah.Session()
             for call in [lambda: session.read(path), lambda: session.lock(path), lambda: session.follow(path), files.next,
-                         lock.release, lock.sequencer, keeper.session, lambda: keeper.lead(path, "child", print),
-                         lambda: own.write(path, b"", if_held=lock)]:
+                         lock.release, lock.sequencer, lambda: own.write(path, b"", if_held=lock)]:
                 try:
                     sys.exit(f"{call()} has succeeded")
                 except bramah.SessionEnded as error:

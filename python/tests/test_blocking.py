@@ -3,6 +3,8 @@ import concurrent.futures
 import copy
 import gc
 import pickle
+import sys
+import types
 
 import bramah
 import pytest
@@ -241,3 +243,52 @@ def test_a_cell_resumes_only_the_replicas_that_do_not_run(bramah_cell):
     with bramah.Session(timeout=60) as session:
         session.write("/ls/local/f", b"")
     assert bramah_cell.master() in [2, 3]
+
+
+def test_exists_tells_of_files_and_directories_and_raises_other_errors(session, top):
+    session.write(top + "/f", b"")
+    assert [session.exists(top + path) for path in ["", "/f", "/none", "/none/f", "/f/below"]] == [True] * 2 + [False] * 3
+    with pytest.raises(bramah.InvalidArgument):
+        session.exists("f")
+
+
+def test_a_lock_timeout_is_a_timeout_error(session, top):
+    with session.lock(top), pytest.raises(TimeoutError) as raised:
+        session.lock(top, timeout=0)
+    assert raised.value.args == (raised.value.code, raised.value.cause, raised.value.remedy)
+
+
+def test_a_keeper_opens_a_session_of_its_own_in_a_forked_child(top, run_python):
+    assert run_python("""
+        import bramah, os, sys, warnings
+        warnings.simplefilter("ignore", DeprecationWarning)  # Python 3.12 warns of any fork in a process with threads.
+        with bramah.Keeper() as keeper, keeper.session().lock(sys.argv[1]) as lock:
+            parents = keeper.session().id
+            for uses_keeper in [True, False]:
+                if os.fork() == 0:
+                    if uses_keeper:
+                        print(keeper.session().id != parents, keeper.session().exists(sys.argv[1]), lock.held, flush=True)
+                    keeper.close()
+                    os._exit(0)
+                os.wait()
+            lock.write(b"still held")
+    """, top + "/job") == "True True False\n"
+
+
+def test_a_child_that_a_leader_has_forked_does_not_run_for_leader(top, run_python):
+    assert run_python("""
+        import bramah, os, sys, warnings
+        warnings.simplefilter("ignore", DeprecationWarning)
+        with bramah.Keeper() as keeper:
+            try:
+                keeper.lead(sys.argv[1], "me", lambda lock: os.fork() and os.wait())
+            except bramah.LockLost:
+                print("the child has no lock", flush=True)
+                os._exit(0)
+    """, top + "/primary") == "the child has no lock\n"
+
+
+def test_a_session_warns_under_gevent(session, monkeypatch):
+    monkeypatch.setitem(sys.modules, "gevent.monkey", types.SimpleNamespace(is_anything_patched=lambda: True))
+    with pytest.warns(RuntimeWarning, match="does not support gevent"):
+        bramah.Session().close()

@@ -5,6 +5,7 @@ import re
 import subprocess
 import sys
 
+import bramah
 import pytest
 from bramah import _native
 
@@ -42,3 +43,8 @@ def test_the_examples_pass_the_type_checker_and_a_wrong_type_does_not(tmp_path):
         (tmp_path / f"example{number}.py").write_text(example)
     said = subprocess.run([sys.executable, "-m", "mypy", "--strict", "."], cwd=tmp_path, capture_output=True, text=True).stdout
     assert re.findall(r"^(\S+) error", said, re.MULTILINE) == ["example0.py:2:"], said
+
+
+def test_the_package_has_the_version_of_the_program():
+    printed = subprocess.run(["bramah", "--version"], capture_output=True, text=True).stdout.split()[1]
+    assert bramah.__version__ == printed.partition("+")[0]
