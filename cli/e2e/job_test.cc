@@ -256,6 +256,18 @@ TEST_F(JobTest, ASignalEndsAWorkerInAnotherProcessGroupButNotADaemon) {
   EXPECT_TRUE(IsFree());
 }
 
+// A warning that nobody reads must not end the holder while a worker runs.
+TEST_F(JobTest, TheHolderIgnoresAClosedPipeAndItsCommandDoesNot) {
+  const auto holder = Script("exec env --default-signal $b lock $l -- sh -c 'sleep 600 & echo $! > $w/below; exit 255'");
+  const pid_t worker = ProcessIn("below");
+  const std::string status = Read("/proc/" + std::to_string(holder->process().pid()) + "/status");
+  constexpr uint64_t kPipe = uint64_t{1} << (SIGPIPE - 1);
+  EXPECT_EQ(SignalsAfter(status, "SigIgn:") & kPipe, kPipe);
+  EXPECT_EQ(SignalsAfter(Read("/proc/" + std::to_string(worker) + "/status"), "SigIgn:") & kPipe, 0U);
+  ASSERT_EQ(kill(worker, SIGKILL), 0);
+  EXPECT_EQ(holder->Wait().code, 255);
+}
+
 TEST_F(JobTest, ACommandThatEndsByItselfMayLeaveADaemonBehind) {
   EXPECT_EQ(Script("$b lock $l -- sh -c 'sleep 600 & echo $! > $w/below'")->Wait().code, 0);
   EXPECT_FALSE(IsGone(ProcessIn("below")));
