@@ -39,6 +39,8 @@ class TokenFile {
   std::optional<net_real::Failure> Keep(const SessionToken& token);
   // Returns the name of the environment variable that marks the users of the kept token; empty if none is kept.
   const std::string& mark() const { return mark_; }
+  // Returns the descriptor that keeps the file locked, or -1 if it is not open.
+  int descriptor() const { return fd_; }
   // The session that Keep named is over, and the file free. What others have left stays.
   void Clear();
 

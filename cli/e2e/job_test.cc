@@ -298,16 +298,49 @@ TEST_F(JobTest, SaysAtOnceThatItCannotStopWhatRunsAsAnotherUser) {
   EXPECT_EQ(holder->Wait().code, 76);
 }
 
-// After a kill -9 the command dies with its bramah, but what it had started does not.
+TEST_F(JobTest, NothingThatACommandHasStartedSurvivesAKillOfTheHolderOrItsWatchdog) {
+  std::ofstream(scratch_ + "/worker") << "echo $$ > $w/below; exec env -i sleep 600 64<&-\n";
+  for (const bool kills_watchdog : {false, true}) {
+    SCOPED_TRACE(kills_watchdog);
+    for (const char* const name : {"/below", "/parent"}) fs::remove(scratch_ + name);
+    const auto holder = Script(
+        "exec $b lock --token $w/token --lock-delay 1ms $l -- "
+        "sh -c '(setsid bash $w/worker &); echo $PPID > $w/parent; exec sleep 600'");
+    const pid_t below = ProcessIn("below");
+    const pid_t watchdog = ProcessIn("parent");
+    ASSERT_EQ(kill(kills_watchdog ? watchdog : holder->process().pid(), SIGKILL), 0);
+    EXPECT_EQ(holder->Wait().code, 128 + SIGKILL);
+    EXPECT_TRUE(WaitFor([&] { return IsGone(below) && IsGone(watchdog); }));
+    const Finished taken = Run({"lock", "--token", scratch_ + "/token", "--timeout", "30s", kLock, "--", "true"});
+    EXPECT_EQ(taken.code, 0) << taken.err;
+  }
+}
+
+TEST_F(JobTest, ASignalToTheCommandsParentReachesTheHolder) {
+  EXPECT_EQ(Script("exec env --default-signal $b lock $l -- sh -c 'kill $PPID; exec sleep 600'")->Wait().code, 128 + SIGTERM);
+  EXPECT_TRUE(IsFree());
+}
+
+// The logger waits for the end of a pipe that the holder keeps open.
+TEST_F(JobTest, TheHolderDoesNotWaitForALoggerThatItHasInherited) {
+  EXPECT_EQ(Script("exec bash -c 'exec > >(cat); exec $b lock $l -- sh -c \"exit 255\"'")->Wait().code, 255);
+  EXPECT_TRUE(IsFree());
+}
+
+// If the holder and its watchdog are killed together, the command dies, but what it had started does not.
 TEST_F(JobTest, WhatAKilledRunHasLeftKeepsTheNextOneAway) {
   // A worker may drop either of the two things that it inherits: the open token file, or the environment.
   for (const std::string worker : {"exec sleep 600", "exec sleep 600 64<&-", "exec env -i sleep 600"}) {
     SCOPED_TRACE(worker);
-    fs::remove(scratch_ + "/below");
+    for (const char* const name : {"/below", "/parent"}) fs::remove(scratch_ + name);
     std::ofstream(scratch_ + "/worker") << "echo $$ > $w/below; " << worker << "\n";
-    const auto holder = Script("exec $b lock --token $w/token --lock-delay 1ms $l -- sh -c 'bash $w/worker & wait'");
+    const auto holder =
+        Script("exec $b lock --token $w/token --lock-delay 1ms $l -- sh -c 'echo $PPID > $w/parent; bash $w/worker & wait'");
     const pid_t below = ProcessIn("below");
     ASSERT_TRUE(WaitFor([&] { return Read("/proc/" + std::to_string(below) + "/comm") == "sleep\n"; }));
+    holder->process().Signal(SIGSTOP);
+    ASSERT_TRUE(WaitFor([&] { return StateOf(holder->process().pid()) == 'T'; }));
+    ASSERT_EQ(kill(ProcessIn("parent"), SIGKILL), 0);
     holder->process().Signal(SIGKILL);
     EXPECT_EQ(holder->Wait().code, 128 + SIGKILL);
     const std::vector<std::string> again = {"lock", "--token", scratch_ + "/token", "--timeout", "8s", kLock, "--", "true"};

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <pwd.h>
 #include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -18,7 +17,6 @@
 #include "bramah/internal/command_line/text.h"
 #include "cli/lock/child_guard.h"
 #include "cli/lock/watchdog.h"
-#include "cli/process/descendants.h"
 #include "cli/process/loop.h"
 #include "cli/process/process.h"
 #include "core/base/problem.h"
@@ -49,6 +47,9 @@ bool AsksToEnd(int number) { return number == SIGTERM || number == SIGHUP || num
 
 // Whether a process that does not catch it ends.
 bool IsFatal(int number) { return number != SIGURG && number != SIGWINCH && number != SIGTSTP; }
+
+// Whether the process has become another user's, so that this one may not signal it.
+bool IsOutOfReach(pid_t process) { return kill(process, 0) != 0 && errno == EPERM; }
 
 int OpenTerminal() { return open("/dev/tty", O_RDONLY | O_CLOEXEC | O_NOCTTY); }
 
@@ -107,14 +108,14 @@ class Run {
   int operator()(const std::vector<std::string>& argv) {
     asio::io_context io;
     const Signals signals(io, kForwarded, [this](const Arrival& arrival) { On(arrival); });
-    AdoptOrphans();
-    int error = watchdog_.Start(holding_.CertainUntil() - watchdog_margin_);
-    if (error == 0) error = command_.Start(Describe(argv));
+    signal(SIGCHLD, SIG_DFL);  // If it were ignored, nobody would learn how a child has ended.
+    const Signals ended(io, {SIGCHLD}, [](int) {});
+    // While the watchdog has the token's file, a rerun waits for it to kill what the command has started.
+    const int error = watchdog_.Start(Describe(argv), holding_.CertainUntil() - watchdog_margin_, holding_.token.descriptor());
     if (error != 0) {
       return Report(context_, {error == ENOENT ? 127 : 126, "cannot_run", "cannot run '" + argv[0] + "': " + std::strerror(error),
                                "check that the program exists and is executable"});
     }
-    const Signals ended(io, {SIGCHLD}, [](int) {});
     const Ticker looks(io, times_.look);
     RunUntil([this] { return Look(); }, io);
     return Verdict();
@@ -138,9 +139,9 @@ class Run {
   // What the command has started, as far as that is still in this process's group. If the command is to end, other groups count
   // too, such as the one that timeout(1) makes. Only a daemon, which has a session of its own, does not.
   std::vector<pid_t> Others(bool ending) const {
-    std::vector<pid_t> others = Descendants(getpid(), watchdog_.pid());
+    std::vector<pid_t> others = watchdog_.Processes();
     const auto unit_of = ending ? getsid : getpgid;
-    std::erase_if(others, [&](pid_t process) { return process == command_.pid() || unit_of(process) != unit_of(0); });
+    std::erase_if(others, [&](pid_t process) { return process == watchdog_.command() || unit_of(process) != unit_of(0); });
     return others;
   }
 
@@ -148,7 +149,7 @@ class Run {
   void Send(int number) {
     const std::vector<pid_t> others = Others(AsksToEnd(number));
     const auto send = [this, &others](int each) {
-      command_.Signal(each);
+      watchdog_.SignalCommand(each);
       for (const pid_t process : others) kill(process, each);
     };
     send(number);
@@ -161,14 +162,13 @@ class Run {
     hurried_ = hurried_ || AsksToEnd(arrival.number);
     if (!ReachedTheGroup(arrival)) return Send(arrival.number);
     // A command that has left the group, as timeout(1) does, has not heard the key.
-    if (getpgid(command_.pid()) != getpgrp()) command_.Signal(arrival.number);
+    if (getpgid(watchdog_.command()) != getpgrp()) watchdog_.SignalCommand(arrival.number);
   }
 
   // A shell dies of a signal at once, while its workers may still finish their work. REQUIRES: the command has ended.
   bool AwaitsOthers(Time now) {
-    if (!signalled_ && command_.exit_code() <= 128) return false;
+    if (!signalled_ && ExitCodeOfEnd(watchdog_.command_status()) <= 128) return false;
     const std::vector<pid_t> others = Others(signalled_);
-    for (const pid_t process : others) waitpid(process, nullptr, WNOHANG);  // the next list has what it has left behind
     ended_at_ = std::min(ended_at_, now);
     if (!others.empty() && now - ended_at_ >= kAwaitedSilently && !std::exchange(named_, true)) {
       Warn(context_, "the command has ended, but " + NameOf(others.front()) + " still runs and keeps the lock on " + wish_.name,
@@ -187,7 +187,7 @@ class Run {
            "resume with 'fg' or 'bg' before then");
     }
     // An interactive shell has made a group of its own and taken the terminal, which is then given to this process's group.
-    const pid_t group = getpgid(command_.pid());
+    const pid_t group = getpgid(watchdog_.command());
     const bool took_terminal = ForegroundGroup() == group;
     Stop();
     if (took_terminal) GiveTerminalTo(group);
@@ -198,26 +198,27 @@ class Run {
 
   // A command may stop itself where a shell would notice: this process, which that shell looks at, has to follow.
   void FollowIfStopped(Time now) {
-    if (!command_.IsStopped()) {
+    if (!watchdog_.command_stopped()) {
       stopped_at_ = kNever;
     } else if (stopped_at_ == kNever) {
       stopped_at_ = now;
     } else if (now - stopped_at_ >= kAlone) {
       const pid_t group = ForegroundGroup();
-      if (group != getpgrp() && group != getpgid(command_.pid())) return;
+      if (group != getpgrp() && group != getpgid(watchdog_.command())) return;
       stopped_at_ = kNever;
       kill(0, SIGTSTP);
     }
   }
 
-  // Reaps what was adopted, and finds who could not be stopped: sudo, for one, is nobody's but root's a moment after its start.
+  bool IsCommandOutOfReach() const { return !watchdog_.command_ended() && IsOutOfReach(watchdog_.command()); }
+
+  // Finds who could not be stopped: sudo, for one, is nobody's but root's a moment after its start.
   void Survey(Time now) {
-    pid_t out_of_reach = command_.IsOutOfReach() ? command_.pid() : 0;
+    pid_t out_of_reach = IsCommandOutOfReach() ? watchdog_.command() : 0;
     if (now >= survey_at_) {
       survey_at_ = now + kSurveyPeriod;
-      for (const pid_t process : Descendants(getpid(), watchdog_.pid())) {
-        if (process == command_.pid() || waitpid(process, nullptr, WNOHANG) == process) continue;
-        if (out_of_reach == 0 && kill(process, 0) != 0 && errno == EPERM) out_of_reach = process;
+      for (const pid_t process : watchdog_.Processes()) {
+        if (out_of_reach == 0 && IsOutOfReach(process)) out_of_reach = process;
       }
     }
     if (out_of_reach == 0 || std::exchange(warned_, true)) return;
@@ -230,8 +231,9 @@ class Run {
     const Time now = Now();
     const Time lease_end = holding_.CertainUntil();
     if (lease_end != 0) watchdog_.Feed(lease_end - watchdog_margin_);
+    if (watchdog_.HasDied()) return Kill() == 0 || now >= leave_at_;
     Survey(now);
-    const bool ended = command_.Poll();
+    const bool ended = watchdog_.command_ended();
     if (ended && guard_.fired()) return Kill() == 0 || now >= leave_at_;
     if (ended && !AwaitsOthers(now)) return hurried_ || lease_end == 0 || now - began_at_ >= wish_.hold_at_least;
     if (!ended) FollowIfStopped(now);
@@ -244,23 +246,30 @@ class Run {
 
   // Everything that the command has started, wherever it has gone; how many there still were.
   size_t Kill() {
-    command_.Signal(SIGKILL);
-    if (command_.IsOutOfReach() && !std::exchange(told_, true)) {
-      Report(context_, LockLost(wish_.name, NameOf(command_.pid()) + " is still running and can be stopped only by its user"));
+    if (IsCommandOutOfReach() && !std::exchange(told_, true)) {
+      const std::string command = NameOf(watchdog_.command());
+      Report(context_, LockLost(wish_.name, command + " is still running and can be stopped only by its user"));
     }
     survey_at_ = 0;
     leave_at_ = std::min(leave_at_, Now() + kLastWords);
-    return KillDescendants(getpid(), watchdog_.pid());
+    return watchdog_.KillProcesses();
   }
 
   int Verdict() {
-    const bool killed = watchdog_.Stop() && command_.exit_code() == 128 + SIGKILL;
-    if (!killed && !guard_.fired()) return command_.exit_code();
+    if (watchdog_.pid() == 0) {
+      // The lock is left as after a SIGKILL of this process.
+      holding_.session->Abandon();
+      const std::string cause = "the watchdog of the lock on " + wish_.name + " was killed, and so was the command";
+      return Report(context_, {128 + SIGKILL, "watchdog_killed", cause, "treat the protected work as interrupted"});
+    }
+    const int status = watchdog_.command_status();
+    const bool killed = watchdog_.is_late() && ExitCodeOfEnd(status) == 128 + SIGKILL;
+    if (!killed && !guard_.fired()) return ExitCodeOfEnd(status);
     const bool removed = holding_.CertainUntil() == 0 && holding_.session->state() == SessionState::kActive;
     const std::string why = removed ? "the file was removed" : Problem::FromLine(holding_.session->status().why).cause;
     holding_.session->Abandon();
     if (told_) return net_real::kExitLockLost;
-    const std::string stopped = "the command was stopped (" + command_.DescribeEnd() + ")";
+    const std::string stopped = "the command was stopped (" + DescribeEnd(status) + ")";
     return Report(context_, LockLost(wish_.name, stopped + ", because " + (why.empty() ? "no master renewed its lease" : why)));
   }
 
@@ -269,7 +278,6 @@ class Run {
   const LockWish& wish_;
   const GuardTimes times_ = GuardTimes::For(absl::ToInt64Nanoseconds(holding_.session->status().lease));
   const Duration watchdog_margin_ = times_.margin / 2;  // the guard comes first if it can
-  Process command_;
   Watchdog watchdog_;
   ChildGuard guard_{times_};
   const Time began_at_ = Now();

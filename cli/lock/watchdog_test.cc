@@ -1,7 +1,12 @@
 #include "cli/lock/watchdog.h"
 
 #include <signal.h>
+#include <sys/wait.h>
 #include <unistd.h>
+
+#include <cerrno>
+#include <string>
+#include <vector>
 
 #include "cli/process/descendants.h"
 #include "cli/process/process.h"
@@ -12,67 +17,81 @@
 namespace bramah::cli {
 namespace {
 
+Time InAnHour() { return net_real::Now() + 3600 * kSecond; }
+
 class WatchdogTest : public testing::Test {
  protected:
-  void SetUp() override {
-    AdoptOrphans();
-    ASSERT_EQ(command_.Start({{"sleep", "600"}, {}}), 0);
+  // Starts a command with an orphan, which has a session of its own.
+  void StartCommandWithOrphan() {
+    ASSERT_EQ(watchdog_.Start({{"sh", "-c", "(setsid sleep 600 &); exec sleep 600"}, {}}, InAnHour()), 0);
+    ASSERT_TRUE(WaitFor([this] { return NameOf(watchdog_.command()).ends_with("(sleep)"); }));
   }
-  void TearDown() override {
-    command_.Signal(SIGKILL);
-    EXPECT_TRUE(WaitFor([this] { return command_.Poll(); }));
+  bool KillsAll() {
+    return WaitFor([this] {
+      watchdog_.HasDied();
+      return watchdog_.KillProcesses() == 0;
+    });
   }
-  Process command_;
+
+  Watchdog watchdog_;
 };
 
-TEST_F(WatchdogTest, KillsWhatWasStartedOnceTheDeadlineHasPassed) {
-  Watchdog watchdog;
-  ASSERT_EQ(watchdog.Start(net_real::Now() + 3600 * kSecond), 0);
-  watchdog.Feed(net_real::Now());
-  EXPECT_TRUE(WaitFor([this] { return command_.Poll(); }));
-  EXPECT_EQ(command_.exit_code(), 128 + SIGKILL);
-  EXPECT_TRUE(watchdog.Stop());
+TEST_F(WatchdogTest, KillsAllThatTheCommandHasStartedOnceTheDeadlineHasPassed) {
+  ASSERT_NO_FATAL_FAILURE(StartCommandWithOrphan());
+  EXPECT_EQ(watchdog_.Processes().size(), 2U);
+  EXPECT_FALSE(watchdog_.is_late());
+  watchdog_.Feed(net_real::Now());
+  ASSERT_TRUE(WaitFor([this] { return watchdog_.command_ended() && watchdog_.Processes().empty(); }));
+  EXPECT_EQ(ExitCodeOfEnd(watchdog_.command_status()), 128 + SIGKILL);
+  EXPECT_TRUE(watchdog_.is_late());
 }
 
-TEST_F(WatchdogTest, HarmsNobodyWhileItIsFed) {
-  Watchdog watchdog;
-  Time deadline = net_real::Now() + 3600 * kSecond;
-  ASSERT_EQ(watchdog.Start(deadline), 0);
-  for (int i = 0; i < 1'000; ++i) watchdog.Feed(++deadline);
-  EXPECT_FALSE(watchdog.Stop());
-  EXPECT_FALSE(command_.Poll());
-  EXPECT_EQ(Descendants(getpid(), 0).size(), 1u) << "it is gone";
+TEST_F(WatchdogTest, ReportsACommandThatCannotRun) { EXPECT_EQ(watchdog_.Start({{"/no/such/program"}, {}}, InAnHour()), ENOENT); }
+
+TEST_F(WatchdogTest, ReportsTheStopsAndTheEndOfTheCommand) {
+  ASSERT_EQ(watchdog_.Start({{"sh", "-c", "kill -STOP $$; exit 3"}, {}}, InAnHour()), 0);
+  EXPECT_TRUE(WaitFor([this] { return watchdog_.command_stopped(); }));
+  EXPECT_FALSE(watchdog_.command_ended());
+  watchdog_.SignalCommand(SIGCONT);
+  EXPECT_FALSE(watchdog_.command_stopped());
+  ASSERT_TRUE(WaitFor([this] { return watchdog_.command_ended(); }));
+  EXPECT_EQ(ExitCodeOfEnd(watchdog_.command_status()), 3);
 }
 
-TEST_F(WatchdogTest, IsReplacedAfterItWasKilled) {
-  Watchdog watchdog;
-  const Time deadline = net_real::Now() + 3600 * kSecond;
-  ASSERT_EQ(watchdog.Start(deadline), 0);
-  const pid_t first = watchdog.pid();
-  ASSERT_EQ(kill(first, SIGKILL), 0);
-  ASSERT_TRUE(WaitFor([&] {
-    watchdog.Feed(deadline);
-    return watchdog.pid() != first;
-  }));
-  watchdog.Feed(net_real::Now());
-  EXPECT_TRUE(WaitFor([this] { return command_.Poll(); }));
-  EXPECT_TRUE(watchdog.Stop());
+// Ctrl-Z, Ctrl-C and `kill %1` go to a process group, and `pkill bramah` goes by the name.
+TEST_F(WatchdogTest, HasASessionAndANameOfItsOwnWhileTheCommandStaysInTheHoldersGroup) {
+  ASSERT_NO_FATAL_FAILURE(StartCommandWithOrphan());
+  EXPECT_EQ(getsid(watchdog_.pid()), watchdog_.pid());
+  EXPECT_TRUE(NameOf(watchdog_.pid()).ends_with("(lock-watchdog)")) << NameOf(watchdog_.pid());
+  EXPECT_EQ(getpgid(watchdog_.command()), getpgrp());
+  EXPECT_TRUE(KillsAll());
 }
 
-TEST_F(WatchdogTest, HasANameOfItsOwn) {
-  Watchdog watchdog;
-  ASSERT_EQ(watchdog.Start(net_real::Now() + 3600 * kSecond), 0);
-  EXPECT_TRUE(WaitFor([&] { return NameOf(watchdog.pid()).ends_with("(lock-watchdog)"); })) << NameOf(watchdog.pid());
+TEST_F(WatchdogTest, IsContinuedAfterItWasStopped) {
+  ASSERT_EQ(watchdog_.Start({{"sleep", "600"}, {}}, InAnHour()), 0);
+  ASSERT_EQ(kill(watchdog_.pid(), SIGSTOP), 0);
+  watchdog_.SignalCommand(SIGTERM);
+  EXPECT_TRUE(WaitFor([this] { return !watchdog_.HasDied() && watchdog_.command_ended(); }));
 }
 
-// Ctrl-Z, Ctrl-C and `kill %1` go to a process group.
-TEST_F(WatchdogTest, IsInNobodysGroupAndEndedByNobody) {
-  Watchdog watchdog;
-  ASSERT_EQ(watchdog.Start(net_real::Now() + 3600 * kSecond), 0);
-  EXPECT_TRUE(WaitFor([&] { return getsid(watchdog.pid()) == watchdog.pid(); }));
-  ASSERT_EQ(kill(watchdog.pid(), SIGTERM), 0);
-  watchdog.Feed(net_real::Now());
-  EXPECT_TRUE(WaitFor([this] { return command_.Poll(); })) << "SIGTERM has ended it";
+TEST(WatchdogStartTest, EndsAlthoughTheCommandStopsTheWatchdogAtOnce) {
+  for (int starts = 0; starts < 50; ++starts) {
+    Watchdog watchdog;
+    ASSERT_EQ(watchdog.Start({{"sh", "-c", "kill -STOP $PPID"}, {}}, InAnHour()), 0);
+    EXPECT_TRUE(WaitFor([&watchdog] { return !watchdog.HasDied() && watchdog.command_ended(); }));
+  }
+}
+
+TEST_F(WatchdogTest, AfterItsDeathTheHolderKillsTheCommandsProcessesAndNoOthers) {
+  Process logger;
+  ASSERT_EQ(logger.Start({{"sleep", "600"}, {}}), 0);
+  ASSERT_NO_FATAL_FAILURE(StartCommandWithOrphan());
+  ASSERT_EQ(kill(watchdog_.pid(), SIGKILL), 0);
+  ASSERT_TRUE(WaitFor([this] { return watchdog_.HasDied(); }));
+  EXPECT_TRUE(KillsAll());
+  EXPECT_EQ(Descendants(getpid(), 0), std::vector{logger.pid()});
+  logger.Signal(SIGKILL);
+  EXPECT_TRUE(WaitFor([&logger] { return logger.Poll(); }));
 }
 
 }  // namespace

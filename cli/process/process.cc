@@ -70,6 +70,13 @@ std::string NameOf(pid_t process) {
   return "process " + std::to_string(process) + " (" + name + ")";
 }
 
+int ExitCodeOfEnd(int status) { return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status); }
+
+std::string DescribeEnd(int status) {
+  if (!WIFSIGNALED(status)) return "exit code " + std::to_string(WEXITSTATUS(status));
+  return "signal " + std::to_string(WTERMSIG(status)) + " (" + strsignal(WTERMSIG(status)) + ")";
+}
+
 int Process::Start(const SpawnOptions& options) {
   const Image image = Prepare(options);
   const pid_t parent = getpid();
@@ -110,8 +117,6 @@ void Process::Signal(int signal) {
   kill(own_group_ ? -pid_ : pid_, signal);
 }
 
-bool Process::IsOutOfReach() const { return running() && kill(pid_, 0) != 0 && errno == EPERM; }
-
 bool Process::IsStopped() const {
   siginfo_t info{};
   return running() && waitid(P_PID, static_cast<id_t>(pid_), &info, WSTOPPED | WNOHANG | WNOWAIT) == 0 && info.si_pid == pid_;
@@ -123,13 +128,6 @@ bool Process::Poll() {
   if (waitpid(pid_, &status, WNOHANG) != pid_) return false;
   status_ = status;
   return true;
-}
-
-int Process::exit_code() const { return WIFSIGNALED(*status_) ? 128 + WTERMSIG(*status_) : WEXITSTATUS(*status_); }
-
-std::string Process::DescribeEnd() const {
-  if (!WIFSIGNALED(*status_)) return "exit code " + std::to_string(WEXITSTATUS(*status_));
-  return "signal " + std::to_string(WTERMSIG(*status_)) + " (" + strsignal(WTERMSIG(*status_)) + ")";
 }
 
 }  // namespace bramah::cli

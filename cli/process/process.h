@@ -17,7 +17,7 @@
 //
 // Signals that a process sends to bramah are handed on to CMD; what the terminal sends, only if CMD has left the group.
 // CMD may also start others that leave it (an interactive shell makes a group of every job). All of them are found by
-// their descent, see descendants.h. The watchdog (watchdog.h) has a session of its own, where no key and no `kill %1` stops it.
+// their descent from the watchdog (cli/lock/watchdog.h), which is CMD's parent and has a session of its own.
 // The replicas of `cell up` have groups of their own (`own_group`): a Ctrl-C reaches `cell up`, which ends them in order.
 #ifndef BRAMAH_CLI_PROCESS_PROCESS_H_
 #define BRAMAH_CLI_PROCESS_PROCESS_H_
@@ -33,6 +33,11 @@ namespace bramah::cli {
 
 // "process 123 (sudo)": for messages.
 std::string NameOf(pid_t process);
+
+// Both take the wait status of a process that has ended. The first returns its exit code, or 128 + n if signal n ended it.
+int ExitCodeOfEnd(int status);
+// Returns "exit code 3" or "signal 9 (Killed)".
+std::string DescribeEnd(int status);
 
 struct SpawnOptions {
   std::vector<std::string> argv;                   // argv[0] is looked up in PATH
@@ -51,16 +56,13 @@ class Process {
   pid_t pid() const { return pid_; }
   // To the child's group if it has its own, else to the child. Nothing if it has ended.
   void Signal(int signal);
-  // Whether it still runs and this process has no right to signal it: it has become another user's, as under sudo.
-  bool IsOutOfReach() const;
   // Reaps if the child has ended; true if it has, now or earlier. Does not block.
   bool Poll();
   // Whether it is stopped.
   bool IsStopped() const;
-  // The child's exit code, or 128 + n if signal n ended it. REQUIRES: Poll() returned true.
-  int exit_code() const;
-  // "exit code 3", "signal 9 (Killed)". REQUIRES: as above.
-  std::string DescribeEnd() const;
+  // These are the functions above for the child. REQUIRES: Poll() returned true.
+  int exit_code() const { return ExitCodeOfEnd(*status_); }
+  std::string DescribeEnd() const { return cli::DescribeEnd(*status_); }
 
  private:
   pid_t pid_ = 0;
