@@ -7,6 +7,7 @@ Cancelling a task cancels its call. A request for a lock then leaves the queue, 
 """
 import asyncio
 import contextlib
+import contextvars
 import functools
 import inspect
 import logging
@@ -33,6 +34,8 @@ _MARGIN_MAX = 3.0  # A lock's block is cancelled a quarter of the lease before t
 _INSIST_EVERY = 0.1  # A block that has not ended in that time is cancelled again at this interval, in seconds.
 
 _log = logging.getLogger("bramah")
+# The locks in whose blocks the running code is. A task inherits those of the code that creates it.
+_enclosing: contextvars.ContextVar[tuple["Lock", ...]] = contextvars.ContextVar("enclosing", default=())
 
 
 def _waiting(operation: Callable[Concatenate[S, P], Call[T]]) -> Callable[Concatenate[S, P], Coroutine[Any, Any, T]]:
@@ -177,6 +180,7 @@ class Lock(_Block, BaseLock):
     release = _waiting(operations.release)
     _interrupted = False  # The block was told to stop.
     _cancelled = False  # Its task was still there to be cancelled.
+    _inner_interrupted = False  # A block inside this one was told to stop.
 
     async def wait_for_loss(self, *, before: float = 0) -> None:
         """Returns once the lock is certain for at most `before` seconds, which includes its loss and its release."""
@@ -194,6 +198,8 @@ class Lock(_Block, BaseLock):
         self._withdraw = when_ended(self._warning, self._interrupt)
         self._exited: asyncio.Future[None] = task.get_loop().create_future()
         task.add_done_callback(self._tell_of_ended_task)
+        self._outer = tuple(lock for lock in _enclosing.get() if not lock._exited.done())
+        _enclosing.set((*self._outer, self))
         return self
 
     def _tell_of_ended_task(self, task: object) -> None:
@@ -205,6 +211,8 @@ class Lock(_Block, BaseLock):
         if self._released or self._interrupted:
             return
         self._interrupted = True
+        for lock in self._outer:
+            lock._inner_interrupted = True
         fate = "its block cannot be cancelled" if self._task.done() else f"its block in {self._task.get_name()} is cancelled"
         _log.warning("%s, and %s; stop any other task or thread that works under it", self._explain_loss().cause, fate)
         self._cancelled = self._task.cancel()
@@ -223,11 +231,15 @@ class Lock(_Block, BaseLock):
         self._exited.set_result(None)
         self._task.remove_done_callback(self._tell_of_ended_task)
         self._leave()
+        _enclosing.set(tuple(lock for lock in _enclosing.get() if lock is not self))
         # A cancellation from elsewhere takes precedence.
         only_ours = self._cancelled and self._task.uncancel() <= self._cancelling and failure[0] is asyncio.CancelledError
         if not self._interrupted and self._released:
             return
         if not self._interrupted and self.held:
+            # The interruption of another lock's block cuts the work of this one short too, if either block contains the other.
+            if failure[0] is not None and (self._inner_interrupted or any(lock._interrupted for lock in self._outer)):
+                return self.abandon()
             return await _wait_briefly(self._release(ignore))
         error = self._give_up()
         if failure[0] is None or only_ours:

@@ -223,3 +223,19 @@ def test_looking_at_a_lock_does_not_release_it(session, top):
         inspect.getmembers(lock)
         assert lock.held
     assert is_free(session, top + "/job")
+
+
+@pytest.mark.parametrize("in_child_task", [False, True])
+@pytest.mark.parametrize("lost, other", [("/outer", "/inner"), ("/inner", "/outer")])
+def test_the_loss_of_one_lock_delays_the_others_whose_blocks_it_ends(session, top, lost, other, in_child_task):
+    async def inner(holder):
+        async with holder.lock(top + "/inner", lock_delay=DELAY):
+            await asyncio.gather(holder.remove(top + lost), until_cancelled())
+
+    async def body():
+        async with bramah.aio.Session(lease=2) as holder:
+            with pytest.raises((bramah.LockLost, ExceptionGroup)):
+                async with holder.lock(top + "/outer", lock_delay=DELAY), asyncio.TaskGroup() as group:
+                    await (group.create_task(inner(holder)) if in_child_task else inner(holder))
+    run(body)
+    assert fate_of(session, top + other) == "delayed"
