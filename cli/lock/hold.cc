@@ -44,6 +44,8 @@ class Attempt {
     if (!lock.has_value()) return Interruption{signal_, std::nullopt};
     if (!lock->ok()) return Interruption{0, FailureOf(lock->status())};
     holding_.lock = std::move(**lock);
+    // A message that nobody reads must not end this process, which keeps the lock. A command gets the original disposition.
+    std::signal(SIGPIPE, SIG_IGN);
     const auto sequencer = Await(holding_.lock->SequencerAsync(), io_, [this] { return signal_ != 0 || !holding_.lock->held(); });
     if (signal_ != 0) return Interruption{signal_, std::nullopt};
     if (!sequencer.has_value()) return Interruption{0, LockLost(wish_.name, kUnreached)};

@@ -296,8 +296,6 @@ class Run {
 }  // namespace
 
 int RunUnderLock(const Context& context, Holding& holding, const LockWish& wish, const std::vector<std::string>& argv) {
-  // A warning that nobody reads must not end this process, which keeps the lock. The command gets the original disposition.
-  signal(SIGPIPE, SIG_IGN);
   return Run(context, holding, wish)(argv);
 }
 
