@@ -47,6 +47,20 @@ def _wait_briefly(call: Call[None]) -> None:
         call.wait(time.monotonic() + CLOSE_TIMEOUT)
 
 
+def _closer() -> int | None:
+    """Returns the id of this thread, or None in a signal handler, because the block that it has interrupted goes on after it."""
+    frame = inspect.currentframe()
+    while frame is not None and frame.f_back is not None:
+        # Python calls a handler with the frame that it interrupts.
+        arguments = inspect.getargvalues(frame)
+        given = [arguments.locals.get(name) for name in arguments.args]
+        rest = arguments.locals.get(arguments.varargs or "")
+        if any(value is frame.f_back for value in [*given, *(rest if isinstance(rest, tuple) else ())]):
+            return None
+        frame = frame.f_back
+    return threading.get_ident()
+
+
 class _Blocking:
     if not TYPE_CHECKING:  # A type checker reports the mistake earlier.
         def __await__(self, *failure):
@@ -178,10 +192,11 @@ class Session(_Closing, BaseSession):
     def close(self) -> None:
         """Ends the session and releases its locks. It waits at most a second for the cell, and may be repeated.
 
-        If another thread is in a lock's block, the session is abandoned instead. A keeper's session stays open.
+        If another thread is in a lock's block, or a signal handler has interrupted one, the session is abandoned instead.
+        A keeper's session stays open.
         """
         if self._keeper is None:
-            _wait_briefly(self._close(threading.get_ident()))
+            _wait_briefly(self._close(_closer() if self._blocks else None))
 
 
 class Keeper(_Closing, BaseKeeper):
@@ -220,4 +235,4 @@ class Keeper(_Closing, BaseKeeper):
 
     def close(self) -> None:
         """Ends the keeper with its subscriptions, and its session as Session.close does. It may be repeated."""
-        _wait_briefly(self._close(threading.get_ident()))
+        _wait_briefly(self._close(_closer() if self._blocks else None))

@@ -2,8 +2,10 @@
 import asyncio
 import concurrent.futures
 import contextlib
+import functools
 import inspect
 import itertools
+import signal
 import sys
 import threading
 
@@ -91,6 +93,16 @@ def test_closing_in_ones_own_block_releases_at_once(session, top):
     with pytest.raises(bramah.LockLost), other.lock(top + "/job", lock_delay=DELAY):
         other.close()
     assert fate_of(session, top + "/job") == "released"
+
+
+@pytest.mark.parametrize("handler", [lambda closing, *arrival: closing.close(), lambda closing, number, frame: closing.close()])
+def test_closing_in_a_signal_handler_keeps_the_lock_of_the_interrupted_block_taken(session, top, handler):
+    other = bramah.Session(lease=2)
+    former = signal.signal(signal.SIGUSR1, functools.partial(handler, other))
+    with pytest.raises(bramah.LockLost), other.lock(top + "/job", lock_delay=DELAY):
+        signal.raise_signal(signal.SIGUSR1)
+    signal.signal(signal.SIGUSR1, former)
+    assert fate_of(session, top + "/job") == "delayed"
 
 
 def test_an_abandoned_lock_is_delayed_and_its_session_lives_on(session, top):
