@@ -36,7 +36,8 @@ class SessionKeeper {
   static absl::StatusOr<SessionKeeper> Start(const Options& options = {});
   SessionKeeper(SessionKeeper&&) noexcept;
   SessionKeeper& operator=(SessionKeeper&&) noexcept;
-  // Ends the session at once. A successor may be elected before the leader's callback reports the loss, so stop leading first.
+  // Ends the session as Session::Close does. A successor may be elected before the leader's callback reports the loss, so stop
+  // leading first.
   ~SessionKeeper();
 
   // Returns the current session. If there is none, waits up to Options::timeout, then returns kUnavailable with the cause.
