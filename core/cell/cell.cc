@@ -21,6 +21,7 @@ void Applied::Clear() {
   duplicate = false;
   decisions.clear();
   notices.clear();
+  told_directories.clear();
   touches.clear();
   ended = SessionId();
   zookeeper.Clear();

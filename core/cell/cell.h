@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/container/btree_set.h"
 #include "core/api/cache.h"
 #include "core/api/sequencer.h"
 #include "core/base/box.h"
@@ -68,6 +69,7 @@ struct Applied {
   bool duplicate = false;  // answered from the exactly-once table
   std::vector<Decision> decisions;
   std::vector<Notice> notices;  // of what this command did, in the order in which it did it
+  absl::btree_set<Position> told_directories;  // whose subscribers have a notice of EVENT_CHILDREN
   SessionId ended;         // the session that this command ended
   Touches touches;         // what it may have changed that clients keep, if it had an effect
   zk::Result zookeeper;    // of a ZOOKEEPER command, in place of `outcome`
@@ -376,6 +378,8 @@ class Cell {
   // Tells the waiter's session how its Acquire ended.
   void Decide(const lock::Waiter& waiter, Decision::Kind kind, const lock::Node& node, Entry& entry);
   void CloseHandle(session::Session& session, HandleId id, Entry& entry);
+  // The handle no longer keeps its node, which goes if it is ephemeral and was kept by nothing else.
+  void DropReference(const session::Handle& handle, Entry& entry);
   // Removes a node whoever holds its lock or waits for it.
   void TakeNode(lock::Node& node, Entry& entry);
   // Removes `node` and then every ancestor that lived only by having children [D-47].
@@ -392,7 +396,7 @@ class Cell {
   void TellAcquired(const lock::Node& node, Entry& entry) const;
   // A holder is gone.
   void TellReleased(const lock::Node& node, Entry& entry) const;
-  // A child of the node was made, removed or written.
+  // A child of the node was made, removed or written. Its subscribers are told once for each entry.
   void TellOfChildren(const lock::Node& parent, Entry& entry) const;
 
   // Snapshot parts.

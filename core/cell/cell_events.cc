@@ -38,7 +38,9 @@ void Cell::TellReleased(const lock::Node& node, Entry& entry) const {
 }
 
 void Cell::TellOfChildren(const lock::Node& parent, Entry& entry) const {
-  Tell(parent, v1::EVENT_CHILDREN, entry.position.value(), entry);
+  if (subscriptions_.Of(parent.instance) == nullptr) return;
+  const bool is_first = entry.applied.told_directories.insert(parent.instance).second;
+  if (is_first) Tell(parent, v1::EVENT_CHILDREN, entry.position.value(), entry);
 }
 
 }  // namespace bramah::cell

@@ -429,9 +429,12 @@ void Cell::TakeNode(lock::Node& node, Entry& entry) {
 }
 
 void Cell::CloseHandle(session::Session& session, HandleId id, Entry& entry) {
-  const session::Handle& handle = *session.Find(id);
-  lock::Node* node = handle.observes ? nullptr : tree_.Find(handle.instance);
+  DropReference(*session.Find(id), entry);
   session.Close(id);
+}
+
+void Cell::DropReference(const session::Handle& handle, Entry& entry) {
+  lock::Node* node = handle.observes ? nullptr : tree_.Find(handle.instance);
   if (node == nullptr) return;
   --node->references;
   if (!node->Abandoned()) return;

@@ -80,9 +80,7 @@ void Cell::EndSession(SessionId id, bool lost, Entry& entry) {
   session::Session& session = *sessions_.Find(id);
   const absl::btree_set<HandleId> untold = UntoldBy(entry.command);
   std::vector<lock::Node*> touched;
-  std::vector<HandleId> handles;
   for (const auto& [handle_id, handle] : session.handles()) {
-    handles.push_back(handle_id);
     subscriptions_.Remove(handle.instance, {id, handle_id});  // it is told nothing of its own end
     lock::Node* node = tree_.Find(handle.instance);
     if (node != nullptr && handle.waits) {
@@ -109,7 +107,7 @@ void Cell::EndSession(SessionId id, bool lost, Entry& entry) {
   const absl::btree_set<Position> owned = tree_.OwnedBy(id);
   for (const Position instance : owned) TakeNode(*tree_.Find(instance), entry);
   for (lock::Node* node : touched) Promote(*node, entry);
-  for (const HandleId handle_id : handles) CloseHandle(session, handle_id, entry);
+  for (const auto& [handle_id, handle] : session.handles()) DropReference(handle, entry);
   sessions_.Remove(id);
   entry.applied.ended = id;
   entry.applied.effect = true;

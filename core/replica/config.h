@@ -65,7 +65,7 @@ struct ServerConfig {
   uint64_t snapshot_growth_bytes = 768 << 10;  // for each so many bytes of the state both allow as much again
   SavePace save;
   uint32_t snapshot_chunk_bytes = 256 << 10;
-  uint32_t step_work_max = 256;           // entries applied per Step; the rest is resumed by kContinue
+  uint32_t step_work_max = 256;           // small entries applied, or due sessions served, in one Step; a timer resumes the rest
   PeerDialling dialling;
 
   ReadMode read_mode = ReadMode::kLease;

@@ -12,13 +12,14 @@ bool NamesPath(v1::CommandKind kind) { return kind == v1::SET_CONTENTS_AT || kin
 
 }  // namespace
 
-std::set<std::tuple<v1::EventKind, uint64_t, uint64_t, uint64_t>> ToldBy(const v1::Command& command, const Applied& applied) {
-  decltype(ToldBy(command, applied)) told;
+Told ToldBy(const v1::Command& command, const Applied& applied) {
+  Told told;
   for (const Notice& notice : applied.notices) {
     if (notice.session == applied.ended) continue;  // nobody is there to hear it
     const bool own = notice.session.value() == command.session() && notice.handle.value() == command.handle();
     if (own && command.kind() == v1::ACQUIRE && notice.kind == v1::EVENT_LOCK_ACQUIRED) continue;
-    told.insert({notice.kind, notice.session.value(), notice.handle.value(), notice.generation});
+    const Told::value_type event{notice.kind, notice.session.value(), notice.handle.value(), notice.generation};
+    if (notice.kind == v1::EVENT_CHILDREN || !told.contains(event)) told.insert(event);
   }
   return told;
 }

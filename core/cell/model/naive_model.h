@@ -15,9 +15,12 @@
 
 namespace bramah::cell {
 
-// Who was told what by `command`; how often and in which order does not matter. An Acquire first grants what only waited for a
-// delay that has passed. Whether its own handle is told of that, if it gets the lock as well, is left open.
-std::set<std::tuple<v1::EventKind, uint64_t, uint64_t, uint64_t>> ToldBy(const v1::Command& command, const Applied& applied);
+// The kind, the session, the handle and the generation of some events.
+using Told = std::multiset<std::tuple<v1::EventKind, uint64_t, uint64_t, uint64_t>>;
+// Who was told what by `command`. The order does not matter, and only a change of children counts as often as it was told. An
+// Acquire first grants what only waited for a delay that has passed. Whether its own handle is told of that, if it gets the lock
+// as well, is left open.
+Told ToldBy(const v1::Command& command, const Applied& applied);
 // Returns the decisions as a text.
 std::string DecidedBy(const Applied& applied);
 

@@ -186,10 +186,10 @@ std::vector<SessionId> Leases::Holding() const {
   return sessions;
 }
 
-std::vector<SessionId> Leases::Due(Time now) {
+std::vector<SessionId> Leases::Due(Time now, size_t most) {
   std::vector<SessionId> sessions;
   for (const auto& [at, session] : due_) {
-    if (at > now) break;
+    if (at > now || sessions.size() == most) break;
     sessions.push_back(session);
   }
   return sessions;

@@ -138,8 +138,8 @@ class Leases {
   void Recall(SessionId session);
   // Ends that parking without an extension: the proxy's promises have passed.
   void Lapse(SessionId session, uint64_t parking);
-  // Recalls the sessions of park leases that have ended.
-  void EndParks(Time now);
+  // Recalls at most `most` sessions of park leases that have ended. NextDue covers the others.
+  void EndParks(Time now, size_t most = SIZE_MAX);
   // The recalls since the last call. A proxy must be sent them before it is told of a longer park lease.
   std::vector<Recalled> TakeRecalls() { return std::exchange(recalls_, {}); }
   size_t parked_count() const { return parked_count_; }
@@ -148,8 +148,10 @@ class Leases {
 
   // Sessions that have a KeepAlive held, in rising order.
   std::vector<SessionId> Holding() const;
-  // Sessions whose held KeepAlive should be answered, or whose lease has ended, at `now`; in order of their instants.
-  std::vector<SessionId> Due(Time now);
+  // Whether the session's held KeepAlive should be answered, or its lease has ended, at `now`.
+  bool IsDue(Time now, const Lease& lease) const { return DueTime(lease) <= now; }
+  // The first `most` of those sessions, in order of their instants.
+  std::vector<SessionId> Due(Time now, size_t most = SIZE_MAX);
   // The next instant at which Due is not empty; kNever if nothing is scheduled.
   Time NextDue() const;
 

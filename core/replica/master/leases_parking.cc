@@ -50,11 +50,11 @@ void Leases::Unpark(SessionId session, Lease& lease) {
   Schedule(session, lease);
 }
 
-void Leases::EndParks(Time now) {
+void Leases::EndParks(Time now, size_t most) {
   for (auto park = parks_.begin(); park != parks_.end();) {
     const bool ended = now > park->second.end;
-    while (ended && !park->second.sessions.empty()) Recall(*park->second.sessions.begin());
-    park = ended ? parks_.erase(park) : std::next(park);
+    for (; ended && !park->second.sessions.empty() && most > 0; --most) Recall(*park->second.sessions.begin());
+    park = ended && park->second.sessions.empty() ? parks_.erase(park) : std::next(park);
   }
 }
 

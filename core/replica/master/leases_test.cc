@@ -84,6 +84,15 @@ TEST_F(ParkedLeaseTest, OnlyTheLapseOfThePresentParkingEndsIt) {
   EXPECT_EQ(leases_.Due(100 * kSecond).size(), 1u);
 }
 
+TEST_F(ParkedLeaseTest, ARecallThatDoesNotFitIntoAStepStaysDue) {
+  const Time end = 100 * kSecond + kLease;
+  leases_.EndParks(end + 1, /*most=*/0);
+  EXPECT_EQ(leases_.parked_count(), 1u);
+  EXPECT_EQ(leases_.NextDue(), end + 1);
+  leases_.EndParks(end + 1, /*most=*/1);
+  EXPECT_EQ(leases_.parked_count(), 0u);
+}
+
 TEST_F(ParkedLeaseTest, ItEndsWithTheParkLeaseOfASilentProxy) {
   const Time end = 100 * kSecond + kLease;
   EXPECT_EQ(leases_.NextDue(), end + 1);

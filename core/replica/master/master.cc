@@ -245,7 +245,7 @@ void Master::OnKeepAlive(MasterContext& m, ClientConn from, const v1::KeepAlive&
   unflushed_.erase(session);
   // What was never told cannot have been obeyed.
   if (caches_.Acknowledge(session, std::min(request.acknowledged(), lease->items.sent()))) writes_.Wake();
-  OnTimer(m);
+  if (leases_.IsDue(m.ctx.now, *lease)) ServeDue(m, session);
 }
 
 Duration Master::LeaseCache(const MasterContext& m, ConnId conn, const v1::Ping& question) {
@@ -305,24 +305,26 @@ void Master::OnTimer(MasterContext& m) {
   if (!taken_over_) return;
   PassCaches(m);
   RecordTime(m);
-  leases_.EndParks(m.ctx.now);
-  for (const SessionId session : leases_.Due(m.ctx.now)) {
-    Lease* lease = leases_.Find(session);
-    BRAMAH_CHECK(lease != nullptr);
-    if (m.ctx.now > lease->expires) ExpireLapsed(m, session);
-    if (!lease->held.has_value()) continue;
-    if (lease->closing) {
-      m.ctx.out.probes().Reach(PROBE(kSessionClosingSeen));
-      RefuseHeld(m, session, v1::SESSION_CLOSING);
-    } else if (config_->read_mode == ReadMode::kLease && HasAuthority(m)) {
-      AnswerKeepAlive(m, session, m.ctx.now);
-    } else {
-      leases_.SetProving(session, true);
-      Waiting waiting;
-      waiting.kind = Waiting::kKeepAlive;
-      waiting.session = session;
-      waiting_.Add(m.ctx.now, std::move(waiting));
-    }
+  leases_.EndParks(m.ctx.now, config_->step_work_max);
+  for (const SessionId session : leases_.Due(m.ctx.now, config_->step_work_max)) ServeDue(m, session);
+}
+
+void Master::ServeDue(MasterContext& m, SessionId session) {
+  Lease* lease = leases_.Find(session);
+  BRAMAH_CHECK(lease != nullptr);
+  if (m.ctx.now > lease->expires) ExpireLapsed(m, session);
+  if (!lease->held.has_value()) return;
+  if (lease->closing) {
+    m.ctx.out.probes().Reach(PROBE(kSessionClosingSeen));
+    RefuseHeld(m, session, v1::SESSION_CLOSING);
+  } else if (config_->read_mode == ReadMode::kLease && HasAuthority(m)) {
+    AnswerKeepAlive(m, session, m.ctx.now);
+  } else {
+    leases_.SetProving(session, true);
+    Waiting waiting;
+    waiting.kind = Waiting::kKeepAlive;
+    waiting.session = session;
+    waiting_.Add(m.ctx.now, std::move(waiting));
   }
 }
 

@@ -116,7 +116,8 @@ class Master {
   // ---- progress
   // `command` of entry `index` was applied with `applied`.
   void OnApplied(MasterContext& m, LogIndex index, const v1::Command& command, const cell::Applied& applied);
-  // TimerId::kSessions: leases and lock-delays that ended, KeepAlives to answer.
+  // TimerId::kSessions: leases and lock-delays that ended, KeepAlives to answer. It serves at most `step_work_max` sessions, and
+  // Settle arms the timer for the rest.
   void OnTimer(MasterContext& m);
   // Once at the end of a step: starts a round if somebody needs one, answers whoever is proven, arms the timer.
   void Settle(MasterContext& m);
@@ -155,6 +156,8 @@ class Master {
   bool HasAuthority(const MasterContext& m) const;
   // Whether messages of the session are taken from this connection: it is the newest of its, and of the same principal.
   bool AcceptStream(MasterContext& m, ClientConn from, SessionId session, Lease& lease);
+  // Ends the session if its lease has run out, and answers its held KeepAlive or asks for a proof of authority.
+  void ServeDue(MasterContext& m, SessionId session);
   void AnswerProven(MasterContext& m, const Waiting& waiting, Time proven_at);
   void AnswerKeepAlive(MasterContext& m, SessionId session, Time proven_at);
   void AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question);

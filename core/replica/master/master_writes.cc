@@ -101,10 +101,14 @@ void Master::Prepare(MasterContext& m, Held& write) {
 // Whoever holds the lock of a node that is to go believes so until it is told.
 void Master::RegisterHolders(MasterContext& m, const v1::Command& command, const Touches& touches) {
   if (!Has(command.kind(), Trait::kTakesNodes)) return;
+  absl::btree_set<uint64_t> untold_holds;
+  for (const Touch& touch : touches) {
+    if (touch.classes == v1::CACHE_HOLD) untold_holds.insert(touch.id);
+  }
   for (const auto& [holder, id] : m.cell.HoldersToTell(command)) {
     Lease* lease = leases_.Find(holder);
     const Touch hold{id, v1::CACHE_HOLD};
-    const bool untold = std::find(touches.begin(), touches.end(), hold) != touches.end();
+    const bool untold = untold_holds.contains(id);
     if (untold && lease != nullptr && !lease->ending) caches_.Believes(holder, hold, lease->items.last_number());
   }
 }

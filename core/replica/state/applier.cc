@@ -16,6 +16,13 @@ namespace {
 // What was written since would not be missed in an older copy of the directory, unless this leader remembers it.
 constexpr Duration kHeldToldEvery = kSecond;
 
+// Returns the work of an entry beyond that of a small one, in units of `step_work_max`.
+size_t ExtraWorkOf(const cell::Applied& result) {
+  constexpr size_t kResultsPerUnit = 64;
+  return (result.touches.size() + result.notices.size() + result.decisions.size() + result.zookeeper.changes.size()) /
+         kResultsPerUnit;
+}
+
 }  // namespace
 
 bool Applier::Start(raft::Context& ctx, const std::optional<raft::Snapshot>& snapshot, cell::Cell& cell) {
@@ -50,8 +57,9 @@ void Applier::InstallIncoming(raft::Context& ctx, raft::Raft& raft, cell::Cell& 
 
 void Applier::ApplyCommitted(raft::Context& ctx, const raft::Raft& raft, cell::Cell& cell, const Peers& peers,
                              OnCommand on_command) {
-  for (uint32_t work = 0; applied_ < raft.commit() && work < config_->step_work_max; ++work) {
-    ApplyEntry(ctx, raft, cell, applied_.Next(), on_command);
+  for (size_t work = 0; applied_ < raft.commit() && work < config_->step_work_max; ++work) {
+    const bool is_command = ApplyEntry(ctx, raft, cell, applied_.Next(), on_command);
+    if (is_command) work += ExtraWorkOf(result_);
     compaction_.OnApplied(ctx, raft, cell, applied_);
     if (applied_.value() % Comparison::kEvery != 0) continue;
     comparison_.Note({applied_, cell.digest()});
@@ -60,7 +68,7 @@ void Applier::ApplyCommitted(raft::Context& ctx, const raft::Raft& raft, cell::C
   if (Held(ctx, raft) > held_told_ && ctx.now >= state_told_at_ + kHeldToldEvery) SendState(ctx, raft, peers);
 }
 
-void Applier::ApplyEntry(raft::Context& ctx, const raft::Raft& raft, cell::Cell& cell, LogIndex index, OnCommand on_command) {
+bool Applier::ApplyEntry(raft::Context& ctx, const raft::Raft& raft, cell::Cell& cell, LogIndex index, OnCommand on_command) {
   const raft::Entry& entry = raft.log().At(index);
   CoreEvent& event = ctx.out.Event(CoreEvent::kApplied);
   event.index = index;
@@ -68,7 +76,7 @@ void Applier::ApplyEntry(raft::Context& ctx, const raft::Raft& raft, cell::Cell&
   event.time = entry.cluster_time();
   applied_ = index;
   const std::string_view payload = entry.payload();
-  if (entry.kind() != raft::EntryKind::kCommand) return;
+  if (entry.kind() != raft::EntryKind::kCommand) return false;
   // Bytes that are no command change nothing, on every replica alike.
   if (!command_.ParseFromArray(payload.data(), static_cast<int>(payload.size()))) command_.Clear();
   cell.Apply(index, entry.cluster_time(), command_, result_, ctx.out.probes());
@@ -83,6 +91,7 @@ void Applier::ApplyEntry(raft::Context& ctx, const raft::Raft& raft, cell::Cell&
   event.reason = command_.reason();
   if (command_.kind() == v1::BATCH && result_.effect) ReportParts(ctx, event);
   on_command(entry.term(), command_, result_);
+  return true;
 }
 
 // Each part gets an event, so that observers need not know what a Batch is.

@@ -34,7 +34,8 @@ class Applier {
   bool Start(raft::Context& ctx, const std::optional<raft::Snapshot>& snapshot, cell::Cell& cell);
   // Installs a snapshot that Raft has received in full, once the disk is free; rejects it if it is invalid or not needed.
   void InstallIncoming(raft::Context& ctx, raft::Raft& raft, cell::Cell& cell);
-  // Applies at most `step_work_max` committed entries, and sends `peers` the digests that are due.
+  // Applies at most `step_work_max` committed entries, or fewer if they change or notify much, and sends `peers` the digests that
+  // are due.
   void ApplyCommitted(raft::Context& ctx, const raft::Raft& raft, cell::Cell& cell, const Peers& peers, OnCommand on_command);
   // Continues with snapshots, once at the end of each step. Returns when there is more to apply or to save, or kNever.
   Time Settle(raft::Context& ctx, raft::Raft& raft, cell::Cell& cell);
@@ -52,7 +53,8 @@ class Applier {
   v1::StateDigest ToldState(const raft::Raft& raft) const;
 
  private:
-  void ApplyEntry(raft::Context& ctx, const raft::Raft& raft, cell::Cell& cell, LogIndex index, OnCommand on_command);
+  // Returns whether the entry is a command, whose result is then in `result_`.
+  bool ApplyEntry(raft::Context& ctx, const raft::Raft& raft, cell::Cell& cell, LogIndex index, OnCommand on_command);
   void ReportParts(raft::Context& ctx, CoreEvent event) const;
   // Returns the last committed entry on this disk.
   LogIndex Held(const raft::Context& ctx, const raft::Raft& raft) const;
