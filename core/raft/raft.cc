@@ -10,19 +10,8 @@
 namespace bramah::raft {
 namespace {
 
-// In minimum election timeouts. A shorter stall costs clients less than an election that may find no majority.
+// In minimum election timeouts. A disk that is just fast enough to elect needs half of that to begin a log segment.
 constexpr int kDiskStallTimeouts = 8;
-// The same if the followers have shown that they are faster.
-constexpr int kBacklogTimeouts = 2;
-
-// Whether several terms have committed nothing, and a majority now takes entries from this leader. Such followers write without a
-// pause, and are silent for up to four syncs whenever they begin a log segment. A successor would fare no better.
-bool IsCatchingUpMajority(const Raft& leader) {
-  constexpr uint64_t kFruitlessTerms = 4;
-  const auto follows = [&leader](ReplicaId id) { return id == leader.self() || leader.MatchOf(id) > LogIndex(); };
-  return leader.term() - leader.log().TermAt(std::max(leader.commit(), leader.log().base())) > kFruitlessTerms &&
-         ReachedByQuorum<int>(leader.configuration(), leader.refinements().commit_quorum, follows) == 1;
-}
 
 // Whether the leader's own answer confirms a round.
 bool ConfirmsAlone(const Raft& leader) {
@@ -32,9 +21,7 @@ bool ConfirmsAlone(const Raft& leader) {
 // Check quorum: a leader that no majority answers lets others try, even if they still hear it.
 bool HasLostQuorum(const Raft& leader, Duration unanswered_for) {
   const Duration timeout = leader.configuration().election_min_ns();
-  if (unanswered_for <= timeout + timeout / 2) return false;
-  if (unanswered_for <= 4 * timeout && IsCatchingUpMajority(leader)) return false;
-  return !ConfirmsAlone(leader);
+  return unanswered_for > timeout + timeout / 2 && !ConfirmsAlone(leader);
 }
 
 }  // namespace
@@ -133,13 +120,16 @@ void Raft::OnHeartbeatTimer(Context& ctx) {
   StartRound(ctx);
 }
 
-// Either a commit waits for that disk, or the followers have committed everything and its backlog keeps writes out.
 bool Raft::IsStalledByDisk(const Context& ctx) const {
-  const LogIndex unwritten = ctx.storage.durable_index().Next();
-  const bool outrun = commit_ == log_.last() && ctx.storage.backlogged();
-  const LogIndex awaited = std::max(outrun ? unwritten : commit_.Next(), term_start_);
-  if (awaited > log_.last() || awaited < unwritten) return false;
-  return ClusterTime(ctx.now) - log_.TimeAt(awaited) > (outrun ? kBacklogTimeouts : kDiskStallTimeouts) * ElectionMin();
+  const Duration patience = kDiskStallTimeouts * ElectionMin();
+  return ctx.storage.waiting_since() < ctx.now - patience || AwaitsFollowers(ctx.now, patience);
+}
+
+bool Raft::AwaitsFollowers(Time now, Duration length) const {
+  if (role_ != Role::kLeader || commit_ == log_.last()) return false;
+  if (ClusterTime(now) - log_.TimeAt(std::max(commit_.Next(), term_start_)) <= length) return false;
+  const auto answers = [&](ReplicaId id) { return id == options_.self || now - HeardFrom(id).value_or(elected_at_) <= length; };
+  return ReachedByQuorum<int>(configuration(), refinements().commit_quorum, answers) == 0;
 }
 
 uint64_t Raft::StartRound(Context& ctx) {

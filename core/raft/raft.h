@@ -122,7 +122,9 @@ class Raft {
   LogIndex MatchOf(ReplicaId peer) const;
   // What this leader knows of each member. It is out of date unless this replica leads.
   const SmallMap<ReplicaId, Progress>& progress() const { return progress_; }
-  // When that replica answered this leader last; none: it never did.
+  // Whether this replica leads, and for longer than `length` its next commit has waited and no majority has answered.
+  bool AwaitsFollowers(Time now, Duration length) const;
+  // When that replica answered this leader last; none: it never did. It is no answer that a replica waits for its disk.
   std::optional<Time> HeardFrom(ReplicaId peer) const;
   Time elected_at() const { return elected_at_; }
 
@@ -135,6 +137,8 @@ class Raft {
   void Evict(Context& ctx, LogIndex applied);
   // The index of the latest one that is durable here; 0: there is none.
   LogIndex snapshot_index() const { return snapshot_.meta().index; }
+  // The size of its state.
+  uint64_t snapshot_bytes() const { return snapshot_.state_bytes(); }
   // That snapshot; nothing while it is being read from the disk, so ask again.
   std::optional<Snapshot> LoadSnapshot(Context& ctx) { return snapshot_.Load(ctx.now, ctx.storage); }
   // A complete snapshot from the leader that was not held here when its last chunk came; the replica must load it and call
@@ -194,7 +198,7 @@ class Raft {
   // A message of the present leader was accepted: keep the promise, postpone the election.
   void HeardFromLeader(Context& ctx, ReplicaId from);
   void BeginRound(Context& ctx);
-  // Whether this leader's own disk keeps the cell from writing.
+  // Whether this leader has waited so long for its own disk, or for those of its followers, that another should lead.
   bool IsStalledByDisk(const Context& ctx) const;
   void CountRound(Progress& progress, uint64_t round);
 
@@ -235,6 +239,7 @@ class Raft {
   Carried FillAppend(LogIndex first, absl::Span<const Entry> read, uint64_t bytes_max, v1::AppendRequest& request) const;
   void OnAppendRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::AppendRequest& request);
   void OnAppendReply(Context& ctx, ReplicaId from, const v1::AppendReply& reply);
+  void AnswerRound(Context& ctx, ConnId conn, uint64_t round);
   void RefuseAppend(Context& ctx, ConnId conn, const v1::AppendRequest& request);
   bool StoreEntries(Context& ctx, const v1::AppendRequest& request);
   LogIndex BackOver(LogIndex from, Term term) const;

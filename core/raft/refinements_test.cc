@@ -1,5 +1,7 @@
 // Each refinement of elections, on and off.
+#include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <set>
 
 #include "core/raft/testing/test_cluster.h"
@@ -83,7 +85,7 @@ TEST(RefinementsTest, TheTimeoutAfterAVoteGrowsUntilThereIsALeader) {
 }
 
 //
-TEST(RefinementsTest, ALeaderWithAStalledDiskStepsDownOnlyIfThatBlocksCommitsAndOthersCouldLead) {
+TEST(RefinementsTest, ALeaderWithAStalledDiskStepsDownOnlyIfOthersCouldLead) {
   struct Case {
     uint32_t size;
     std::set<uint32_t> cut_from_r3;
@@ -91,7 +93,7 @@ TEST(RefinementsTest, ALeaderWithAStalledDiskStepsDownOnlyIfThatBlocksCommitsAnd
     Role role;
   };
   for (const Case& each : {Case{3, {1}, false, Role::kFollower}, Case{3, {1, 2}, false, Role::kLeader}, Case{3, {}, true, Role::kLeader},
-                           Case{3, {}, false, Role::kLeader}, Case{2, {}, false, Role::kLeader}}) {
+                           Case{3, {}, false, Role::kFollower}, Case{2, {}, false, Role::kLeader}}) {
     TestCluster cluster(each.size);
     cluster.Campaign(1);
     cluster.HoldDisk(1, true);
@@ -110,6 +112,58 @@ TEST(RefinementsTest, ALeaderWithAStalledDiskStepsDownOnlyIfThatBlocksCommitsAnd
     }
     EXPECT_EQ(cluster.raft(1).role(), each.role) << each.size << " " << each.cut_from_r3.size() << " " << each.r3_hangs;
   }
+}
+
+// Lets the leader r1 send heartbeats for so many minimum election timeouts.
+void Lead(TestCluster& cluster, int timeouts, const std::function<bool(const Envelope&)>& arrives = nullptr) {
+  for (int beat = 0; beat < 4 * timeouts; ++beat) {
+    cluster.Advance(TestCluster::kElectionMin / 4);
+    cluster.Do(1, [](Raft& raft, Context& ctx) { raft.OnHeartbeatTimer(ctx); });
+    cluster.Run(arrives);
+  }
+}
+
+//
+TEST(RefinementsTest, ALeaderWhoseDiskIsSlowButWorksStays) {
+  TestCluster cluster(3);
+  cluster.Campaign(1);
+  for (int batch = 0; batch < 3; ++batch) {
+    cluster.HoldDisk(1, true);
+    cluster.Propose(1, "x");
+    Lead(cluster, 7);
+    cluster.HoldDisk(1, false);
+  }
+  EXPECT_EQ(cluster.raft(1).role(), Role::kLeader);
+}
+
+//
+TEST(RefinementsTest, FollowersThatWaitForTheirDisksRenewTheLeaseAndAcknowledgeNothing) {
+  TestCluster cluster(3);
+  cluster.Campaign(1);
+  for (const uint32_t id : {2, 3}) cluster.HoldDisk(id, true);
+  const LogIndex proposed = cluster.Propose(1, "x");
+  Lead(cluster, 20);
+  EXPECT_GT(cluster.raft(1).AuthorityUntil(), cluster.now());
+  EXPECT_LT(cluster.raft(1).commit(), proposed);
+  EXPECT_TRUE(cluster.raft(1).AwaitsFollowers(cluster.now(), TestCluster::kElectionMin));
+  cluster.HoldDisk(2, false);
+  Lead(cluster, 1);
+  EXPECT_EQ(cluster.raft(1).commit(), proposed);
+}
+
+//
+TEST(RefinementsTest, ALeaderThatCannotCommitYieldsToAHealthyMajority) {
+  TestCluster cluster(5);
+  cluster.Campaign(1);
+  cluster.HoldDisk(2, true);
+  cluster.Propose(1, "x");
+  const auto arrives = [](const Envelope& message) {
+    return std::min(message.from, message.to) != ReplicaId(1) || std::max(message.from, message.to) <= ReplicaId(3);
+  };
+  Lead(cluster, 7, arrives);
+  EXPECT_EQ(cluster.raft(1).role(), Role::kLeader);
+  Lead(cluster, 3, arrives);
+  EXPECT_EQ(cluster.raft(1).role(), Role::kFollower);
 }
 
 //

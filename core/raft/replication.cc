@@ -109,6 +109,7 @@ void Raft::SendAppend(Context& ctx, ReplicaId peer, bool heartbeat, Carried& lat
     v1::AppendRequest& request = ctx.out.Send<v1::AppendRequest>(conn);
     latest = FillAppend(progress.next, read, bytes_max, request);
     request.set_stalled(IsStalledByDisk(ctx));
+    request.set_urgent(ctx.now - confirmed_at_ > ElectionMin() / 2);
   }
   if (latest.end > latest.first) progress.window.Sent(ctx.now, latest.end.Prev().value(), latest.bytes, round_);
   // Optimistic only while the follower is known to follow; a probe repeats itself until it is answered.
@@ -161,6 +162,7 @@ void Raft::OnAppendRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::
   const LogIndex verified = prev + static_cast<uint64_t>(request.entries_size());
   AdvanceCommit(ctx, std::min(LogIndex(request.commit()), verified));
   const bool can_elect = request.stalled() && CallRoll(ctx);
+  if (request.urgent() && verified > ctx.storage.durable_index()) AnswerRound(ctx, conn, request.round());
   v1::AppendReply& reply = ctx.out.Send<v1::AppendReply>(conn, ctx.storage.Need(term_, verified));
   reply.set_can_elect(can_elect);
   reply.set_term(term_.value());
@@ -168,6 +170,14 @@ void Raft::OnAppendRequest(Context& ctx, ReplicaId from, ConnId conn, const v1::
   reply.set_success(true);
   reply.set_match_index(verified.value());
   reply.set_cell_id(cell_id_);
+}
+
+// The promise to the leader is kept in memory, so this reply waits only until the term is durable.
+void Raft::AnswerRound(Context& ctx, ConnId conn, uint64_t round) {
+  v1::AppendReply& reply = ctx.out.Send<v1::AppendReply>(conn, ctx.storage.Need(term_, LogIndex()));
+  reply.set_term(term_.value());
+  reply.set_round(round);
+  reply.set_waits_for_disk(true);
 }
 
 void Raft::RefuseAppend(Context& ctx, ConnId conn, const v1::AppendRequest& request) {
@@ -231,8 +241,9 @@ void Raft::OnAppendReply(Context& ctx, ReplicaId from, const v1::AppendReply& re
   Progress* const known = progress_.Find(from);
   if (known == nullptr) return;  // no member, as far as this leader knows
   Progress& progress = *known;
-  progress.heard_at = ctx.now;
   CountRound(progress, reply.round());
+  if (reply.waits_for_disk()) return;
+  progress.heard_at = ctx.now;
   if (progress.state == Progress::kSnapshot) return;
   if (reply.success()) {
     if (LogIndex(reply.match_index()) > log_.last()) {

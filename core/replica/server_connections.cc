@@ -203,8 +203,8 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   if (dialled && farewell != nullptr) return OnFarewell(ctx, dialled, *farewell);
   if (dialled) {
     if (excluded()) return;
-    peers.Fits(dialled);
     const auto* const reply = deliver.message.As<v1::AppendReply>();
+    if (reply == nullptr || !reply->waits_for_disk()) peers.Fits(dialled);
     if (reply != nullptr && reply->cell_id() != 0) peers.IsOf(dialled, reply->cell_id());
     return raft.OnMessage(ctx, dialled, deliver.conn, deliver.message);
   }

@@ -1,7 +1,8 @@
 // Budget: how a replica divides its volume, so that its own files never fill it [ST-19]. All values are bytes.
 //
-// Of 64 parts, three copies of the state take 49.5: a start may have to rewrite a snapshot beside its predecessor. The log takes
-// 8, and 2 more if a backlog has to be written before the next snapshot. Its current and next segments take 3.
+// Of 64 parts, two copies of the largest state take 33: a start may have to rewrite a snapshot, which may be a leader's. The
+// snapshot before it takes up to 16.5, and leaves the log 8 or more. The log takes 2 more if a backlog has to be written before
+// the next snapshot, and its current and next segments take 3.
 #ifndef BRAMAH_CORE_STORAGE_BUDGET_H_
 #define BRAMAH_CORE_STORAGE_BUDGET_H_
 
@@ -21,11 +22,11 @@ class Budget {
   uint64_t backlog() const { return std::min<uint64_t>(part_, 32 << 20); }
   // The state. Nodes that are made for locks may take a little more.
   uint64_t state(bool for_lock) const { return 16 * part_ + (for_lock ? part_ / 2 : 0); }
-  // With so much log a snapshot begins. While one is under way, a master admits no writes beyond the second value, and a log
-  // waits beyond the third.
+  // With so much log a snapshot begins.
   uint64_t log_compacted() const { return 4 * part_; }
-  uint64_t log_throttled() const { return 6 * part_; }
-  uint64_t log_max() const { return 8 * part_; }
+  // Beyond this a log waits for the snapshot that is under way. `snapshot`: the size of that or of the one before, if it is
+  // larger.
+  uint64_t log_max(uint64_t snapshot) const { return 8 * part_ + state(true) - std::min(state(true), snapshot); }
 
  private:
   uint64_t part_;

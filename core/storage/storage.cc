@@ -166,6 +166,7 @@ void Storage::OnDiskDone(Time now, const DiskDone& done, Effects& out) {
   } else {
     BulkDone(now, done.reads, out);
   }
+  if (done.lane == Lane::kLog || !lacks_room()) waiting_since_ = kNever;
 }
 
 void Storage::LogDone(Effects& out) {
@@ -206,11 +207,11 @@ void Storage::BulkDone(Time now, absl::Span<const Blob> reads, Effects& out) {
   }
 }
 
-// Half of the disk's time is left to the log.
+// Half of the disk's time is left to the log, unless that waits for the snapshot.
 void Storage::SnapshotDone(Time now, absl::Span<const Blob> reads, Effects& out) {
   snapshot_writer_->Completed(reads);
   if (snapshot_writer_->state() == SnapshotWriter::State::kWriting) {
-    if (now > snapshot_began_) snapshot_at_ = now + (now - snapshot_began_);
+    if (now > snapshot_pace_.began && !LogAwaitsSnapshot()) snapshot_pace_.next_at = now + (now - snapshot_pace_.began);
     Schedule(out);
   } else if (snapshot_writer_->state() == SnapshotWriter::State::kDifferent) {
     HaltReadsDifferently(snapshot_writer_->meta().index, out);
@@ -228,7 +229,7 @@ void Storage::FinishSnapshot() {
     before == reader_.damaged_snapshot() ? reclaimer_.Remove({FileKind::kSnapshot, before.value()}) : reclaimer_.Replace(before);
   }
   reader_.SnapshotReplaced();
-  expected_snapshot_ = LogIndex();
+  expected_.index = LogIndex();
   TakeCovered();
   snapshot_writer_.reset();
   install_ = Install::kNo;
@@ -277,7 +278,7 @@ Storage::Lack Storage::PutOff(Time now, Lane lane, size_t done) {
     bulk_.Done();
     reclaimer_.Remove(SnapshotTemporary(snapshot_writer_->meta().index));
     snapshot_writer_->BeginAnew();
-    snapshot_at_ = now + kSnapshotRetryAfter;
+    snapshot_pace_.next_at = now + kSnapshotRetryAfter;
     return kSnapshotLacks;
   }
   this->lane(lane).WaitForRetry(done);
@@ -300,7 +301,7 @@ void Storage::OnTimer(Time now, Effects& out) {
     }
   }
   if (now >= spare_at_) spare_at_ = kNever;
-  if (now >= snapshot_at_) snapshot_at_ = kNever;
+  if (now >= snapshot_pace_.next_at) snapshot_pace_.next_at = kNever;
   if (now >= log_sync_at_) {
     log_sync_at_ = kNever;
     log_sync_due_ = true;
@@ -314,7 +315,7 @@ void Storage::OnTimer(Time now, Effects& out) {
 
 // One timer serves all deadlines. It is not cancelled when a new batch makes the mark needless: the end of that batch moves it.
 void Storage::Schedule(Effects& out) {
-  const Time next = std::min({log_sync_at_, mark_at_, retry_at_, spare_at_, snapshot_at_});
+  const Time next = std::min({log_sync_at_, mark_at_, retry_at_, spare_at_, snapshot_pace_.next_at});
   if (next != kNever) out.Arm(TimerId::kStorage, next);
 }
 
@@ -333,6 +334,7 @@ void Storage::Append(LogIndex first, absl::Span<const raft::Entry> entries) {
 void Storage::SaveSnapshot(Time, const raft::Snapshot& snapshot, Effects&) {
   BRAMAH_CHECK(ready() && !saving());
   BRAMAH_CHECK(snapshot.meta.index >= snapshot_index_ && snapshot.meta.index <= durable_index());
+  expected_.log_max = std::min(expected_.log_max, budget_.log_max(snapshot.state.size()));
   BeginSnapshot(snapshot);
 }
 
@@ -340,7 +342,7 @@ void Storage::InstallSnapshot(Time, const raft::Snapshot& snapshot, Effects&) {
   BRAMAH_CHECK(ready() && !saving() && snapshot.meta.index > snapshot_index_);
   BeginSnapshot(snapshot);
   install_ = Install::kSaving;
-  expected_snapshot_ = LogIndex();
+  expected_.index = LogIndex();
 }
 
 void Storage::BeginSnapshot(const raft::Snapshot& snapshot) {
@@ -356,11 +358,6 @@ After Storage::Need(Term term, LogIndex upto) const {
   return {};
 }
 
-// If the snapshot finds no space, the log comes to a halt and the backlog decides: another replica may then lead.
-bool Storage::congested() const {
-  return backlogged() || (expected_snapshot_ && (lacks_ & kSnapshotLacks) == 0 && log_bytes() >= budget_.log_throttled());
-}
-
 bool Storage::WantsSegmentsBack() const {
   const std::vector<uint64_t>& kept = reclaimer_.covered();
   return lacks_room() || kept.size() * SegmentBytes() > budget_.log_compacted() || (!kept.empty() && kept[0] <= reader_.damaged_segment());
@@ -372,6 +369,8 @@ void Storage::Flush(Time now, Effects& out) {
   if (!ready()) return;
   FlushLog(out);
   FlushBulk(now, out);
+  const bool has_work = !log_.idle() || !bulk_.idle() || lacks_room();
+  waiting_since_ = has_work && durable_index() < wal_.last() ? std::min(waiting_since_, now) : kNever;
   if (options_->durability == Durability::kEverySecond && log_sync_at_ == kNever && !log_sync_due_ && wal_.HasUnsynced()) {
     log_sync_at_ = now + kLogSyncEvery;
     Schedule(out);
@@ -422,9 +421,9 @@ void Storage::FlushBulk(Time now, Effects& out) {
   } else if (reader_.NextBatch(wal_.index(), snapshot_index_, &ops)) {
     bulk_job_ = BulkJob::kRead;
     SOMETIMES(out.probes(), kSnapshotFromDisk, ops.front().file.kind == FileKind::kSnapshot);
-  } else if (saving() && snapshot_at_ == kNever && snapshot_writer_->state() == SnapshotWriter::State::kWriting) {
+  } else if (saving() && snapshot_pace_.next_at == kNever && snapshot_writer_->state() == SnapshotWriter::State::kWriting) {
     bulk_job_ = BulkJob::kSnapshot;
-    snapshot_began_ = now;
+    snapshot_pace_.began = now;
     snapshot_writer_->NextBatch(&ops);
   }
   if (!ops.empty()) bulk_.Issue(out);
@@ -454,7 +453,7 @@ bool Storage::SyncLog(std::vector<FileOp>* ops) {
 bool Storage::PrepareSpare(std::vector<FileOp>* ops) {
   const uint64_t wanted = std::max(SegmentBytes(), spare_needed_);
   // A snapshot that needs no more of the log has the first claim to the space, and to this lane [ST-19].
-  if (expected_snapshot_ && expected_snapshot_ <= durable_index() && log_bytes() >= budget_.log_max()) return false;
+  if (LogAwaitsSnapshot()) return false;
   if (spare_at_ != kNever || (spare_.has_value() && spare_->size >= wanted)) return false;
   if (!spare_.has_value()) {
     preparing_ = {next_segment_++, wanted};

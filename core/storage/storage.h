@@ -65,8 +65,9 @@ class Storage {
   // entries[0] has index `first`; first <= last index + 1. A record with index <= last supersedes the tail [ST-14].
   // REQUIRES: first > snapshot index.
   void Append(LogIndex first, absl::Span<const raft::Entry> entries);
-  // A snapshot of entry `index` is being made for SaveSnapshot. The log leaves room for it [ST-19].
-  void ExpectSnapshot(LogIndex index) { expected_snapshot_ = index; }
+  // A snapshot of entry `index` is being made for SaveSnapshot. The log leaves room for it [ST-19]. `bytes`: about its size, or
+  // that of the present snapshot if that is larger.
+  void ExpectSnapshot(LogIndex index, uint64_t bytes) { expected_ = {index, budget_.log_max(bytes)}; }
   // Makes `snapshot` durable on the bulk lane: temporary file in chunks, sync, rename, directory sync, read back and verify; then
   // removes what it makes unnecessary (the previous snapshot and the log it needs stay until the new one is verified [ST-17]). The
   // space of the previous one is kept for the next [ST-10].
@@ -98,8 +99,13 @@ class Storage {
   uint64_t log_bytes() const { return wal_.closed_bytes(); }
   // So many entries wait to be written that no more should be taken.
   bool backlogged() const { return wal_.buffered_bytes() >= budget_.backlog(); }
-  // A master should admit no writes: it is backlogged, or its log outruns a snapshot that makes progress.
-  bool congested() const;
+  // The log gets no new segment until the expected snapshot is durable, so that should not pause.
+  bool LogAwaitsSnapshot() const {
+    return expected_.index && expected_.index <= durable_index() && log_bytes() >= expected_.log_max;
+  }
+  // Since when entries have waited for the disk, or when it last completed a batch if that is later. A batch of the bulk
+  // lane does not count while there is no room. kNever: no entry waits, or the disk has nothing to do.
+  Time waiting_since() const { return waiting_since_; }
   // Segments that a snapshot covers should no longer be kept for followers: their space is needed, or one is damaged.
   bool WantsSegmentsBack() const;
 
@@ -173,7 +179,10 @@ class Storage {
   Spare preparing_;              // REQUIRES bulk_job_ == kSpare
 
   LogIndex snapshot_index_;
-  LogIndex expected_snapshot_;  // none: no snapshot of this replica's own is under way
+  struct {
+    LogIndex index;        // none: no snapshot of this replica's own is under way
+    uint64_t log_max = 0;  // the bytes that it leaves to the log
+  } expected_;
   std::optional<SnapshotWriter> snapshot_writer_;
   Install install_ = Install::kNo;
   Reclaimer reclaimer_;
@@ -187,8 +196,11 @@ class Storage {
   Time mark_at_ = kNever;
   Time retry_at_ = kNever;     // of the batches that their lanes hold
   Time spare_at_ = kNever;     // until then no spare is prepared
-  Time snapshot_at_ = kNever;  // until then the snapshot is not begun anew, or gone on with
-  Time snapshot_began_ = 0;    // its latest batch
+  struct {
+    Time next_at = kNever;  // until then the snapshot is not begun anew, or gone on with
+    Time began = 0;         // its latest batch
+  } snapshot_pace_;
+  Time waiting_since_ = kNever;
   uint8_t lacks_ = 0;          // of Lack
   struct Marks {
     uint8_t wanted = 0;   // a bit for each Mark

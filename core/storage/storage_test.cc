@@ -356,25 +356,27 @@ TEST_F(StorageTest, ReplacedPartsOfABacklogAreNotDurableAndKeepTheirTickets) {
 }
 
 // [ST-19]
-TEST_F(StorageTest, ALogThatHasUsedItsPartOfTheVolumeWaitsForTheSnapshot) {
-  constexpr uint64_t kVolume = 1 << 20;
-  driver_.SetVolume(kVolume);
+class LogBesideSnapshotTest : public StorageTest, public testing::WithParamInterface<uint64_t> {};
+
+TEST_P(LogBesideSnapshotTest, WaitsOnlyWhenItHasUsedWhatTheSnapshotLeaves) {
+  constexpr uint64_t kPart = 16 << 10;
+  driver_.SetVolume(64 * kPart);
   driver_.BootFully();
-  storage().ExpectSnapshot(LogIndex(10));
+  storage().ExpectSnapshot(LogIndex(10), GetParam() * kPart);
   uint64_t last = 0;
-  uint64_t throttled_at = 0;
   while (!storage().backlogged() && last < 200) {
     driver_.Append(++last, {MakeEntry(1, std::string(3'000, 'x'))});
     driver_.RunAll();
-    if (throttled_at == 0 && storage().congested()) throttled_at = storage().log_bytes();
   }
-  EXPECT_EQ(throttled_at, kVolume * 3 / 32);
-  EXPECT_EQ(storage().log_bytes(), kVolume / 8);
+  EXPECT_TRUE(storage().LogAwaitsSnapshot());
+  EXPECT_EQ(storage().log_bytes(), (25 - GetParam()) * kPart);
   driver_.SaveSnapshot(MakeSnapshot(10, 1, "state"));
   driver_.RunAll();
   EXPECT_EQ(storage().durable_index(), LogIndex(last));
-  EXPECT_FALSE(storage().congested());
+  EXPECT_FALSE(storage().LogAwaitsSnapshot());
 }
+
+INSTANTIATE_TEST_SUITE_P(PartsOfState, LogBesideSnapshotTest, testing::Values(0, 8, 16));
 
 }  // namespace
 }  // namespace bramah::storage

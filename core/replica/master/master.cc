@@ -441,7 +441,10 @@ void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& req
 void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& command, const cell::Applied& applied) {
   writes_.StateChanged();
   if (!taken_over_ || Settled(m, index, command, applied)) return;
-  if (command.kind() == v1::CLOSE_SESSION) CloseSession(m, SessionId(command.session()), v1::END_BY_OPERATOR);
+  if (command.kind() == v1::CLOSE_SESSION) {
+    evictions_.erase(SessionId(command.session()));
+    CloseSession(m, SessionId(command.session()), v1::END_BY_OPERATOR);
+  }
   if (command.kind() == v1::SET_LEASE_MAX) length_.Applied(LeaseMax(m.raft, m.cell));
   const SessionId created(command.kind() == v1::CREATE_SESSION && applied.outcome.code() == v1::OK ? applied.outcome.session()
                                                                                                    : 0);
@@ -544,7 +547,9 @@ void Master::Settle(MasterContext& m) {
   AdmitFeatures(m);
   leases_.SetMembersVersion(m.ctx.now, MembersVersion(m.raft));
   writes_.SetEntryBytesMax(EntryBytesMax(m.known_to_all, config_->frame_bytes_max));
-  writes_.SetDiskShare(m.ctx.storage.congested() ? 0 : m.ctx.storage.budget().part() / 2);
+  // No snapshot can replace entries that are not committed, so they would fill the volume.
+  const bool awaits_followers = m.raft.AwaitsFollowers(m.ctx.now, m.raft.configuration().election_min_ns());
+  writes_.SetDiskShare(m.ctx.storage.backlogged() || awaits_followers ? 0 : m.ctx.storage.budget().part() / 2);
   const auto would_queue = [&m](const v1::Command& command) { return m.cell.WouldQueue(command); };
   if (writes_.RetryIsDue(m.ctx.now, creations_.proposed() > 0, would_queue)) RetryHeld(m);
   waiting_.AssignRound(phase_ == Phase::kServing, [&m] { return m.raft.StartRound(m.ctx); });

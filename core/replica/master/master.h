@@ -260,6 +260,7 @@ class Master {
   bool recording_time_ = false;  // an EXPIRE_LOCK_DELAYS command is under way
   uint64_t features_asked_ = 0;   // by SET_FEATURES in this mastership
   std::optional<ReplicaId> successor_asked_;
+  absl::btree_map<SessionId, LogIndex> evictions_;  // the CLOSE_SESSION entries that are not applied yet
 };
 
 }  // namespace bramah::replica

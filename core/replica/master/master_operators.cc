@@ -73,13 +73,17 @@ bool Master::RecordEviction(MasterContext& m, ConnId conn, uint64_t id, const v1
   command.set_kind(v1::CLOSE_SESSION);
   command.set_session(question.other());
   if ((FeaturesFor(command) & ~m.cell.features()) != 0) return false;
-  const std::optional<LogIndex> index = m.raft.Propose(m.ctx, raft::EntryKind::kCommand, command.SerializeAsString());
+  // A request that is repeated waits for the entry of its first copy. If the proposal is refused, the mastership is over.
+  LogIndex& index = evictions_[other];
+  if (!index) {
+    index = m.raft.Propose(m.ctx, raft::EntryKind::kCommand, command.SerializeAsString()).value_or(m.raft.log().last().Next());
+  }
   Waiting waiting;
   waiting.conn = conn;
   waiting.id = id;
   waiting.session = asker->id();
   waiting.round = m.raft.ConfirmedRound();
-  waiting.read_index = index.value_or(m.raft.log().last().Next());  // refused: the mastership is over
+  waiting.read_index = index;
   waiting.command = question;
   waiting_.Add(m.ctx.now, std::move(waiting));
   return true;

@@ -35,7 +35,7 @@ void Compaction::Begin(raft::Context& ctx, const raft::Raft& raft, cell::Cell& c
   next_part_at_ = ctx.now;
   extra_ = extra;
   if (!extra) entries_ = bytes_ = 0;
-  ctx.storage.ExpectSnapshot(index);
+  ctx.storage.ExpectSnapshot(index, std::max(raft.snapshot_bytes(), cell.StoredBytes()));
 }
 
 void Compaction::OnApplied(raft::Context& ctx, const raft::Raft& raft, cell::Cell& cell, LogIndex index) {
@@ -59,7 +59,7 @@ void Compaction::Continue(raft::Context& ctx, raft::Raft& raft, cell::Cell& cell
     if (long_log || wanted_ > raft.snapshot_index() || ctx.storage.NeedsHealing(applied)) Begin(ctx, raft, cell, applied, !long_log);
   }
   if (stage_ == Stage::kSaving && ctx.now >= next_part_at_) {
-    next_part_at_ = ctx.now + config_->save.pause;
+    next_part_at_ = ctx.now + (ctx.storage.LogAwaitsSnapshot() ? 0 : config_->save.pause);
     if (std::optional<Rope> state = cell.SaveMore(config_->save.work_max)) {
       snapshot_.state = *std::move(state);
       if (!extra_) state_bytes_ = snapshot_.state.size();
