@@ -19,23 +19,19 @@ void AddressBook::Resolved(const std::string& name, const std::vector<std::strin
   entry.other_since = kNever;
 }
 
-std::string AddressBook::Fallback(const std::string& name) const {
-  const auto found = names_.find(name);
-  if (found == names_.end()) return "";
-  const Entry& entry = found->second;
-  return std::count(entry.answer.begin(), entry.answer.end(), entry.reached) == 0 ? entry.reached : "";
-}
-
 std::vector<std::string> AddressBook::Choose(const std::string& name) {
   const auto found = names_.find(name);
   if (found == names_.end()) return {};
   Entry& entry = found->second;
-  std::vector<std::string> all = entry.answer;
-  if (std::string fallback = Fallback(name); !fallback.empty()) all.push_back(std::move(fallback));
   // A member and its replacement may share a name. If their dials alternate, each could get the same wrong address for ever.
-  // So a turn is skipped now and then. It is an even one, which with two addresses is never that of the fallback.
+  // So a turn is skipped now and then. It is an even one, which is never that of an address that the answer lacks.
   if (entry.turn % 16 == 14) ++entry.turn;
-  std::rotate(all.begin(), all.begin() + static_cast<ptrdiff_t>(entry.turn++ % all.size()), all.end());
+  const size_t turn = entry.turn++;
+  std::vector<std::string> all = entry.answer;
+  const bool is_unlisted = !entry.reached.empty() && std::count(all.begin(), all.end(), entry.reached) == 0;
+  const size_t first = all.empty() ? 0 : (is_unlisted ? turn / 2 : turn) % all.size();
+  std::rotate(all.begin(), all.begin() + static_cast<ptrdiff_t>(first), all.end());
+  if (is_unlisted && (turn % 2 == 1 || all.empty())) all.insert(all.begin(), entry.reached);
   return all;
 }
 

@@ -16,7 +16,6 @@ namespace bramah {
 class AddressBook {
  public:
   static constexpr Duration kPatience = 5 * kMillisecond;
-  static constexpr Duration kHeadStart = 10 * kMillisecond;
   // Another server takes the place of the one that was reached when the name has led to it for so long.
   static constexpr Duration kSuccession = 60 * kSecond;
 
@@ -24,10 +23,8 @@ class AddressBook {
   Duration Patience(const std::string& name) const;
   // The resolver has answered, perhaps after the dial that asked. An empty answer changes nothing.
   void Resolved(const std::string& name, const std::vector<std::string>& addresses);
-  // Returns the address that was reached if the latest answer lacks it, and else "". A dial that is not connected after
-  // kHeadStart tries it too, and the first connection counts.
-  std::string Fallback(const std::string& name) const;
-  // Returns what one dial tries in turn: the latest answer, and the fallback. Calls begin with each of them by turns.
+  // Returns what one dial tries in turn: the latest answer, beginning with each of its addresses by turns. If that lacks the
+  // address that was reached, every second dial tries this address first, and the others do not try it at all.
   std::vector<std::string> Choose(const std::string& name);
   // The server `peer` has greeted from `address`.
   void Reached(Time now, const std::string& name, const std::string& address, const v1::Hello& peer);

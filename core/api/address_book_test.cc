@@ -43,13 +43,10 @@ TEST_F(AddressBookTest, WaitsForTheResolverOnlyIfItKnowsNoAddress) {
   EXPECT_EQ(book_.Choose("b"), Addresses{"old"});
 }
 
-TEST_F(AddressBookTest, TriesANewAnswerFirstAndTheReachedAddressInTurn) {
-  book_.Choose("b");
-  EXPECT_EQ(book_.Fallback("b"), "");
+TEST_F(AddressBookTest, EverySecondDialGoesOnlyToANewAnswer) {
   for (int round = 0; round < 2; ++round) {
     book_.Resolved("b", {"new"});
-    EXPECT_EQ(book_.Choose("b"), (Addresses{"new", "old"}));
-    EXPECT_EQ(book_.Fallback("b"), "old");
+    EXPECT_EQ(book_.Choose("b"), Addresses{"new"});
     book_.Resolved("b", {"new"});
     EXPECT_EQ(book_.Choose("b"), (Addresses{"old", "new"}));
   }
@@ -80,9 +77,10 @@ TEST_F(AddressBookTest, ForgetsItsServerForAnotherOnlyAfterAMinuteWithoutIt) {
   Reach(0, "new", 2);
   Reach(1, "old", 1);
   Reach(AddressBook::kSuccession, "new", 2);
-  EXPECT_EQ(book_.Choose("b").size(), 2u);
+  book_.Choose("b");
+  EXPECT_EQ(book_.Choose("b").front(), "old");
   Reach(2 * AddressBook::kSuccession, "new", 2);
-  EXPECT_EQ(book_.Choose("b"), Addresses{"new"});
+  for (int dial = 0; dial < 2; ++dial) EXPECT_EQ(book_.Choose("b"), Addresses{"new"});
 }
 
 }  // namespace

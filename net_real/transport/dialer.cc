@@ -38,25 +38,7 @@ void Dialer::DialChosen(uint16_t port) {
   limit_.cancel();
   std::vector<tcp::endpoint> targets;
   for (const asio::ip::address& address : Lookup::Choose(name_)) targets.emplace_back(address, port);
-  const std::optional<asio::ip::address> fallback = Lookup::Fallback(name_);
-  if (fallback.has_value() && !targets.empty() && targets.front().address() != *fallback) Race({*fallback, port});
   DialAny(std::move(targets), deadline_, std::move(done_));
-}
-
-void Dialer::Race(const tcp::endpoint& fallback) {
-  const auto won = [self = shared_from_this(), fallback](std::error_code error, tcp::socket socket) {
-    if (error || self->done_ == nullptr) return;
-    self->limit_.cancel();
-    self->socket_ = std::move(socket);
-    self->targets_ = {fallback};
-    self->tried_ = 1;
-    self->Finish({});
-  };
-  rival_ = std::make_shared<Dialer>(io_);
-  rival_->limit_.expires_at(ToTimePoint(Now() + AddressBook::kHeadStart));
-  rival_->limit_.async_wait([self = shared_from_this(), fallback, won](std::error_code /*cancelled*/) {
-    if (self->done_ != nullptr) self->rival_->DialAny({fallback}, self->deadline_, won);
-  });
 }
 
 void Dialer::Greeted(const v1::Hello& peer) const {
@@ -100,13 +82,11 @@ void Dialer::TryNext(std::error_code last) {
 }
 
 void Dialer::Finish(std::error_code error) {
-  if (rival_ != nullptr) rival_->Cancel();
   if (done_ != nullptr) std::exchange(done_, nullptr)(error, std::move(socket_));
 }
 
 void Dialer::Cancel() {
   done_ = nullptr;
-  if (rival_ != nullptr) rival_->Cancel();
   lookup_.reset();
   limit_.cancel();
   std::error_code ignored;

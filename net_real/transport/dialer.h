@@ -1,6 +1,6 @@
 // Dialer: from "host:port" to a connected socket. A name may have several addresses of which not all lead to the peer (localhost
-// is ::1 and 127.0.0.1): they are tried in turn, each with its share of the time. They include the one at which this process has
-// reached the name before, whatever the resolver says [D-121].
+// is ::1 and 127.0.0.1): they are tried in turn, each with its share of the time. In every second dial they include the one at
+// which this process has reached the name before, whatever the resolver says [D-121].
 #ifndef BRAMAH_NET_REAL_TRANSPORT_DIALER_H_
 #define BRAMAH_NET_REAL_TRANSPORT_DIALER_H_
 
@@ -38,8 +38,6 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
  private:
   // Ends the wait for the resolver. Does nothing if that is over.
   void DialChosen(uint16_t port);
-  // After a head start, dials `fallback` beside the other addresses.
-  void Race(const asio::ip::tcp::endpoint& fallback);
   void TryNext(std::error_code last);
   void Finish(std::error_code error);
 
@@ -48,7 +46,6 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   BootTimer limit_;   // of the wait for the resolver, then of the address that is being tried
   std::string name_;  // of the host; empty: it was given as an address
   std::optional<Lookup> lookup_;
-  std::shared_ptr<Dialer> rival_;  // of a Race
   std::vector<asio::ip::tcp::endpoint> targets_;
   size_t tried_ = 0;
   Time deadline_ = 0;

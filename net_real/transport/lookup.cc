@@ -108,13 +108,6 @@ std::vector<asio::ip::address> Lookup::Choose(const std::string& host) {
   return chosen;
 }
 
-std::optional<asio::ip::address> Lookup::Fallback(const std::string& host) {
-  const std::lock_guard lock(Desk::Get().mutex);
-  std::error_code none;
-  const asio::ip::address address = asio::ip::make_address(Desk::Get().book.Fallback(host), none);
-  return none ? std::nullopt : std::optional(address);
-}
-
 void Lookup::Reached(const std::string& host, const asio::ip::address& address, const v1::Hello& peer) {
   const std::lock_guard lock(Desk::Get().mutex);
   Desk::Get().book.Reached(Now(), host, address.to_string(), peer);
