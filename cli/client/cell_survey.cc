@@ -26,6 +26,16 @@ bool CanBeDialled(const std::string& endpoint) {
   return parsed.has_value() && parsed->port != 0;
 }
 
+// The replica that has reported `member` does not use its recorded endpoint.
+CellProblem UnrecordedMove(const v1::Member& member) {
+  const std::string id = std::to_string(member.id());
+  const std::string cause = "the cell records replica " + id + " at " + Escaped(member.recorded_endpoint()) + ", but --members ";
+  if (member.endpoint().empty())
+    return {"endpoint_differs", {cause + "has moved all others and lacks it", "add it to --members, or remove that member"}};
+  const std::string at = Escaped(member.endpoint());
+  return {"endpoint_differs", {cause + "says " + at, "if it has moved, run 'bramah members move " + id + "=" + at + "'"}};
+}
+
 class Surveyor {
  public:
   Surveyor(const std::vector<std::string>& endpoints, const AskReplicas& ask) : ask_(ask), rows_(ask(endpoints)) {
@@ -140,6 +150,7 @@ class Surveyor {
   // A member that responds at its recorded endpoint may have any number of other addresses.
   void CheckEndpoints(CellSurvey& survey) {
     for (const v1::Member& member : survey.members) {
+      if (!member.recorded_endpoint().empty()) survey.problems.push_back(UnrecordedMove(member));
       const auto recorded = results_.find(member.endpoint());
       if (recorded == results_.end() || IsMember(recorded->second, member.id())) continue;
       const std::string id = std::to_string(member.id());

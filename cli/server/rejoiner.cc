@@ -51,6 +51,8 @@ std::optional<net_real::Failure> Rejoiner::Prepare(net_real::ServerOptions& opti
   directory_ = options.directory;
   if (auto failure = CheckRenamable(directory_)) return failure;
   options.listen = net_real::ListenEndpoint(options);
+  options.listed = options.members;
+  options.slot = slot_.number;
   options.id = IdInDirectory(directory_).value_or(options.id);
   if (options.id != slot_.number) options.members.clear();
   if (options.tls.empty()) return std::nullopt;

@@ -166,7 +166,7 @@ std::optional<net_real::Failure> ServeAndRejoin(net_real::ServerOptions options,
 // One file serves all replicas of a cell, but its --members cannot know those that have joined since.
 void DropMembersIfJoined(net_real::ServerOptions& options) {
   const bool unlisted = !options.rejoins && !options.listen.empty() && !options.members.contains(options.id);
-  if (unlisted && IdInDirectory(options.directory) == options.id) options.members.clear();
+  if (unlisted && IdInDirectory(options.directory) == options.id) options.listed = std::exchange(options.members, {});
 }
 
 // How a replica of `cell up` learns from whom it is cut off.

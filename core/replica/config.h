@@ -32,10 +32,14 @@ struct FoundingRules {
   Duration wait = 0;      // for so long after its start it listens for a cell that claims it
 };
 
-// How a replica connects to the other members.
+// How a replica finds the other members, and itself [D-82].
 struct PeerDialling {
   Duration retry = 100 * kMillisecond;
-  bool at_given_endpoint = true;  // it is known to listen at its endpoint in ServerConfig::bootstrap [D-82]
+  std::string listen;        // The address on which it listens, which may be a wildcard.
+  v1::Configuration listed;  // The members that it was started with, if they are not those of ServerConfig::bootstrap.
+  // With --rejoin, the id of this replica's entry among those members, and else 0. An entry's ids are `stride` apart [D-127].
+  uint32_t slot = 0;
+  uint32_t stride = 16;
 };
 
 // How fast the state is saved for a snapshot.

@@ -228,8 +228,7 @@ void Server::State::Settle(raft::Context& ctx) {
   // More was committed than one step may apply, or is to be saved.
   const Time next = applier.Settle(ctx, raft, cell);
   if (next != kNever && next != std::exchange(continue_at, next)) ctx.out.Arm(TimerId::kContinue, next);
-  peers.Dial(ctx.now, raft.configuration(), raft.configuration_version(), config->bootstrap, hello(), config->dialling.retry,
-             ctx.out);
+  peers.Dial(ctx.now, raft.configuration(), raft.configuration_version(), addresses, hello(), config->dialling.retry, ctx.out);
 }
 
 void Server::State::FollowRole(raft::Context& ctx) {

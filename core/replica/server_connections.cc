@@ -128,6 +128,7 @@ void Server::State::MissMembers(raft::Context& ctx) {
 
 void Server::State::HangUp(raft::Context& ctx, ConnId dialled) {
   const ReplicaId peer = peers.Down(ctx.now, dialled, config->dialling.retry);
+  if (peer == config->self) return;
   if (peer && peer == raft.leader()) leader_lost_at = ctx.now;
   if (peer) raft.SetPeerConn(ctx, peer, ConnId());
 }
@@ -152,11 +153,18 @@ void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const Conn
   raft.SetPeerConn(ctx, member, up.conn);
 }
 
+void Server::State::OnQueryUp(raft::Context& ctx, const ConnUp& up) {
+  if (up.peer->boot() == hello().boot()) addresses.FoundItselfAt(peers.queried());
+  HangUp(ctx, up.conn);
+  ctx.out.Close(up.conn, CloseReason::kShutdown);
+}
+
 void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
   if (up.zookeeper) return OnZkClientUp(ctx, up);
   if (zookeeper.Owns(up.conn)) return OnZkRelayUp(ctx, up);
   const v1::Hello& theirs = *up.peer;
   const ReplicaId dialled = peers.MemberOf(up.conn);
+  if (dialled == config->self) return OnQueryUp(ctx, up);
   const bool as_member = theirs.role() == v1::Hello::PEER || theirs.role() == v1::Hello::SERVER;
   const bool of_replica = as_member && theirs.proxy().empty() && theirs.cell() == config->cell && MaySay(up.proven, theirs);
   if (of_replica) standing.Hear(raft, theirs, dialled);

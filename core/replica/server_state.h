@@ -123,6 +123,8 @@ struct Server::State {
   // The cell will know the member by no disk at all: what it promised is lost.
   void Disown(raft::Context& ctx, ReplicaId member);
   void OnDialledUp(raft::Context& ctx, ReplicaId member, const ConnUp& up);
+  // Somebody has answered the query with which this replica looks for itself.
+  void OnQueryUp(raft::Context& ctx, const ConnUp& up);
   // Turns away the member that was dialled; it is dialled again later.
   void Refuse(raft::Context& ctx, ReplicaId member, ConnId dialled, const Refusal& refusal, const v1::Evidence& evidence = {});
   void OnFarewell(raft::Context& ctx, ReplicaId member, const v1::Farewell& farewell);
@@ -142,7 +144,7 @@ struct Server::State {
   MasterContext ForMaster(raft::Context& ctx) {
     return MasterContext{ctx, raft, cell, applier.applied(),
                          peers.KnownToAll(raft.configuration(), raft.configuration_version(), config->self) & config->features,
-                         secret, peers, zookeeper.service()};
+                         secret, peers, addresses, zookeeper.service()};
   }
 
   const ServerConfig* config;
@@ -150,7 +152,8 @@ struct Server::State {
   raft::Raft raft;
   cell::Cell cell;
   Master master;
-  Peers peers{config->self, config->dialling.at_given_endpoint};
+  Addresses addresses{config};
+  Peers peers;
   Divergence divergence;
   Standing standing;
   Applier applier;

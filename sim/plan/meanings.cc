@@ -32,6 +32,7 @@ FaultMeaning MeaningOf(v1::Fault::Kind kind) {
     case v1::Fault::UPGRADE: return {"upgrade", "the replica restarts with this release"};
     case v1::Fault::MOVE: return {"move", "the replica restarts at another endpoint"};
     case v1::Fault::COPY_DIRECTORY: return {"directory copied", "the operator copies the data directory"};
+    case v1::Fault::START_COPY: return {"copy started", "the operator starts a copy of the replica at another address"};
     case v1::Fault::RESTORE: return {"restore", "the operator restores a backup on this replica"};
     case v1::Fault::ROLL_BACK: return {"rolled back", "the replica restarts on an old copy of its directory"};
     case v1::Fault::EMPTY_DIRECTORY: return {"directory emptied", "the replica restarts on an empty directory"};

@@ -116,7 +116,13 @@ inline Duration ChosenLeaseOf(const v1::Plan& plan, uint32_t number) {
   return number % 2 == 1 ? plan.knobs().chosen_lease_ns() : 0;
 }
 // Whether faults of this kind are an operator's actions on a machine, or an operator's mistakes.
-inline bool IsOfOperator(v1::Fault::Kind kind) { return kind >= v1::Fault::UPGRADE && kind <= v1::Fault::WRONG_MEMBERS; }
+inline bool IsOfOperator(v1::Fault::Kind kind) {
+  return (kind >= v1::Fault::UPGRADE && kind <= v1::Fault::WRONG_MEMBERS) || kind == v1::Fault::START_COPY;
+}
+// Whether the other cell of the plan is a copy of its own.
+inline bool HasCopy(const v1::Plan& plan) {
+  return std::ranges::count(plan.fault(), v1::Fault::START_COPY, &v1::Fault::kind) > 0;
+}
 // Whether the `amount` of such a fault is a delay.
 constexpr bool IsDelay(v1::Fault::Kind kind) {
   return kind == v1::Fault::SLOW_LINK || kind == v1::Fault::SLOW_DISK || kind == v1::Fault::SLOW_CPU ||

@@ -125,7 +125,7 @@ TEST(MakePlanTest, TheSwarmSwitchesFamiliesOnAndOff) {
     EXPECT_LE(plan.clients(), 20u);
     EXPECT_LE(plan.operation_size(), 5'000);
   }
-  EXPECT_EQ(seen.size(), 31u);
+  EXPECT_EQ(seen.size(), 32u);
   EXPECT_NEAR(quiet_of_crashes, 50, 30);
   EXPECT_GT(triggered, 100);
   EXPECT_GT(in_step, 100);

@@ -87,17 +87,23 @@ raft::Refinements RefinementsOf(const v1::Knobs& knobs) {
   return refinements;
 }
 
+v1::Configuration ListOfMembers(uint32_t count) {
+  v1::Configuration list;
+  for (uint32_t id = 1; id <= count; ++id) {
+    v1::Member& member = *list.add_members();
+    member.set_id(id);
+    member.set_endpoint(EndpointOf(id));
+  }
+  return list;
+}
+
 replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   const v1::Knobs& knobs = plan.knobs();
   const Timing timing = TimingOf(plan);
   replica::ServerConfig config;
   config.self = self;
   const uint32_t founders = FoundersOf(plan);
-  for (uint32_t id = 1; id <= founders && self.value() <= founders; ++id) {
-    v1::Member& member = *config.bootstrap.add_members();
-    member.set_id(id);
-    member.set_endpoint(absl::StrCat("r", id));
-  }
+  if (self.value() <= founders) config.bootstrap = ListOfMembers(founders);
   config.bootstrap.set_election_min_ns(timing.election_min);
   config.bootstrap.set_rho_ppm(timing.rho_ppm);
   config.bootstrap.set_lease_ns(timing.lease);
@@ -113,6 +119,11 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
     if (release.process() == EndpointOf(self.value())) config.features = release.features();
   }
   config.founding.with_all = plan.pods();
+  if (plan.pods() && self.value() < plan.replicas()) {
+    config.dialling.slot = (self.value() - 1) % founders + 1;
+    config.dialling.stride = founders;
+    config.dialling.listed = ListOfMembers(founders);
+  }
   config.founding.wait = knobs.founding_wait_ns();
   SetIf(config.admission.clients, knobs.clients_max());
   SetIf(config.admission.rate, knobs.request_rate());
@@ -196,11 +207,12 @@ Nodes::Nodes(const v1::Plan& plan) {
   for (uint32_t number = 1; number <= plan.proxies(); ++number) proxies_.push_back(MakeProxyConfig(plan, number));
   for (uint32_t number = 1; number <= plan.clients(); ++number) clients_.push_back(MakeClientConfig(plan, number));
   for (uint32_t id = 1; id <= plan.replicas(); ++id) servers_.push_back(MakeServerConfig(plan, ReplicaId(id)));
+  if (HasCopy(plan)) others_ = servers_;
   const v1::Fault* const drill = DrillOf(plan);
   if (drill == nullptr) return;
   // To a process that only greets it, a cell that was founded in a later incarnation is like a restored one.
-  drill_ = servers_;
-  for (replica::ServerConfig& config : drill_) {
+  others_ = servers_;
+  for (replica::ServerConfig& config : others_) {
     config.bootstrap.clear_members();
     if (EndpointOf(config.self.value()) != drill->to(0)) continue;
     config.bootstrap.set_incarnation(2);
@@ -212,7 +224,7 @@ Nodes::Nodes(const v1::Plan& plan) {
 
 std::unique_ptr<Node> Nodes::Make(ProcessId process, BackupClient::Done backed_up, const ZkClientConfig* zookeeper) const {
   const size_t strangers = servers_.size() + clients_.size();
-  if (process >= strangers) return std::make_unique<ServerNode>(&(drill_.empty() ? servers_ : drill_)[process - strangers]);
+  if (process >= strangers) return std::make_unique<ServerNode>(&(others_.empty() ? servers_ : others_)[process - strangers]);
   if (process < servers_.size()) return std::make_unique<ServerNode>(&servers_[process]);
   const size_t client = process - servers_.size();
   return std::make_unique<ClientNode>(&clients_[client], std::move(backed_up), zookeeper,

@@ -81,6 +81,8 @@ const replica::ServerView* ServerAt(const World& world, ProcessId process);
 const client::ClientView* ClientAt(const World& world, ProcessId process);
 
 raft::Refinements RefinementsOf(const v1::Knobs& knobs);
+// Returns the members 1 to `count` at their first endpoints.
+v1::Configuration ListOfMembers(uint32_t count);
 replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self);
 // `number` is M of "cM", which is also its principal unless the plan has fewer.
 client::ClientConfig MakeClientConfig(const v1::Plan& plan, uint32_t number);
@@ -94,12 +96,14 @@ class Nodes {
                              const ZkClientConfig* zookeeper = nullptr) const;
   // What the replica is started with. It may be changed only while the replica is down.
   replica::ServerConfig& ConfigOf(ProcessId replica) { return servers_[replica]; }
+  // What the copy of the replica is started with. It may be changed only while that copy is down.
+  replica::ServerConfig& ConfigOfCopy(ProcessId replica) { return others_[replica]; }
   // REQUIRES: a client.
   const std::string& PrincipalOf(ProcessId process) const { return clients_[process - servers_.size()].principal; }
 
  private:
   std::vector<replica::ServerConfig> servers_;
-  std::vector<replica::ServerConfig> drill_;  // of the other cell, if that is a restore drill
+  std::vector<replica::ServerConfig> others_;  // of the other cell, if that is a restore drill or a copy
   std::vector<client::ClientConfig> clients_;
   std::vector<proxy::ProxyConfig> proxies_;  // of the first clients
 };

@@ -74,8 +74,10 @@ void Operator::Act(const v1::Fault& fault, ProcessId replica) {
   if (fault.kind() == v1::Fault::MOVE) {
     moved_ = true;
     world_.SetEndpoint(replica, EndpointOf(replica + 1, /*moved=*/true));
+    if (fault.amount() != 0) return world_.Restart(replica, fault.for_ns());
     Readdress(replica, fault.for_ns());
   }
+  if (fault.kind() == v1::Fault::START_COPY) StartCopy(replica, fault.for_ns());
   if (fault.kind() == v1::Fault::RESTORE) {
     backup::Backup from;
     BRAMAH_CHECK(!backup::Read(backups_[fault.amount() % backups_.size()], from).has_value());
@@ -92,6 +94,28 @@ void Operator::Readdress(ProcessId replica, Duration down_for) {
   world_.Restart(replica, down_for);
   for (v1::Member& member : *nodes_.ConfigOf(replica).bootstrap.mutable_members())
     member.set_endpoint(world_.EndpointAt(member.id() - 1));
+}
+
+// The copy of "r2m" is at "s2m". Pods keep their list, and other copies get one with every id that the cell may have.
+void Operator::StartCopy(ProcessId replica, Duration after) {
+  if (world_.GoneForGood(replica) || world_.EndpointAt(replica).empty()) return;
+  const auto copy_of = [](const std::string& endpoint) { return endpoint.empty() ? kDeadAddress : "s" + endpoint.substr(1); };
+  const ProcessId copy = world_.processes() + replica;
+  world_.Restart(copy, after);
+  world_.Restart(copy, kNever);
+  replica::ServerConfig& config = nodes_.ConfigOfCopy(replica);
+  config = nodes_.ConfigOf(replica);
+  if (!plan_.pods()) config.bootstrap.clear_members();
+  if (config.dialling.slot == 0) config.dialling.listed = ListOfMembers(world_.replicas());
+  for (v1::Configuration* const list : {&config.bootstrap, &config.dialling.listed}) {
+    for (v1::Member& member : *list->mutable_members()) {
+      member.set_endpoint(copy_of(config.dialling.slot != 0 ? member.endpoint() : world_.EndpointAt(member.id() - 1)));
+    }
+  }
+  if (!config.dialling.listen.empty()) config.dialling.listen = copy_of(world_.EndpointAt(replica));
+  world_.ReplaceDisk(copy, DiskWith(FilesOf(replica)), /*lost=*/false);
+  world_.SetEndpoint(copy, copy_of(world_.EndpointAt(replica)));
+  world_.Revive(copy);
 }
 
 void Operator::GiveMembersToJoiner(ProcessId replica) {

@@ -63,6 +63,8 @@ class Operator {
 
   void Upgrade(ProcessId replica, Duration down_for);
   void Readdress(ProcessId replica, Duration down_for);
+  // Starts the stranger of the replica's number on a copy of its directory, once the time `after` has passed.
+  void StartCopy(ProcessId replica, Duration after);
   // A member that was started with --join has no --members yet for Readdress to update.
   void GiveMembersToJoiner(ProcessId replica);
   void Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after);

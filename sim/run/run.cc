@@ -160,6 +160,8 @@ std::unique_ptr<Node> Run::MakeNode(ProcessId process) {
   const Time superuser_until = world_.plan().superuser_until_ns();
   if (superuser_until > 0 && world_.IsReplica(process))
     nodes_.ConfigOf(process).superuser = world_.now() < superuser_until ? "c1" : "";
+  // In plans with odd seeds, replicas listen on a wildcard address, which does not tell them where they are.
+  if (world_.IsReplica(process) && plan_.seed() % 2 == 0) nodes_.ConfigOf(process).dialling.listen = world_.EndpointAt(process);
   const auto backed_up = [this, process](Time began, v1::Code code, const std::string& file) {
     backup::Backup saved;
     const std::optional<Problem> problem = code == v1::OK ? backup::Read(file, saved) : std::nullopt;

@@ -89,6 +89,7 @@ void World::LiftFaults() {
   disk_times_.set_write_min_ns(std::min(disk_times_.write_min_ns(), disk_times_.write_max_ns()));
   disk_times_.set_sync_max_ns(std::min<int64_t>(disk_times_.sync_max_ns(), prompt / 2));
   disk_times_.set_sync_min_ns(std::min(disk_times_.sync_min_ns(), disk_times_.sync_max_ns()));
+  for (ProcessId id = processes_; IsCopy(id); ++id) Restart(id, kNever);
   for (const auto& host : hosts_) EndFaultsOf(*host);
 }
 

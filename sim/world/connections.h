@@ -49,6 +49,7 @@ struct Connection {
   FrameId hello = 0;     // of the dialler, until it was delivered
   bool zookeeper = false;  // it leads to that port
   bool of_proxy = false;   // a proxy has dialled it
+  bool refused = false;    // no process has the endpoint that was dialled
 };
 
 // Never forgets: ids are not reused within a run.

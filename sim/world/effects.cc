@@ -49,8 +49,8 @@ void World::CarryOutEach(Host& host, size_t count) {
       case Effects::Op::kEvent: {
         const CoreEvent& event = effects_.event(ref);
         FoldEvent(event);
-        if (event.kind == CoreEvent::kRecovered) host.recovered_once = true;
-        if (event.kind == CoreEvent::kCommitAdvanced) host.committed_once = true;
+        if (event.kind == CoreEvent::kRecovered) host.once.recovered = true;
+        if (event.kind == CoreEvent::kCommitAdvanced) host.once.committed = true;
         if (event.kind == CoreEvent::kSessionOpened) host.load.had_session = true;
         if (host.actor != nullptr) host.actor->Told(event);
         if (event.kind == CoreEvent::kSessionEnded && host.actor != nullptr) host.actor->SessionEnded();
@@ -181,7 +181,7 @@ void World::OnHalt(Host& host, const Effects::HaltOp& op) {
     return;
   }
   if (op.why == HaltReason::kDivergedState && host.garbler.ExplainDivergence()) return Crash(host, false, restart);
-  if (op.why == HaltReason::kIncompleteFormat && !host.recovered_once) {
+  if (op.why == HaltReason::kIncompleteFormat && !host.once.recovered) {
     host.disk.Wipe();
     return Crash(host, false, restart);
   }

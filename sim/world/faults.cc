@@ -234,7 +234,7 @@ void World::StrikeProcess(const Strike& strike, Host& host) {
       return host.garbler.Arm(fault.input());
     case v1::Fault::BIT_FLIP: {
       const bool founded =
-          std::any_of(hosts_.begin(), hosts_.begin() + replicas_, [](const auto& each) { return each->committed_once; });
+          std::any_of(hosts_.begin(), hosts_.begin() + replicas_, [](const auto& each) { return each->once.committed; });
       if (plan_.pods() && !founded && !plan_.full_strength())
         return Notify(&Observer::Weakened, "BIT_FLIP spared " + host.name + ", because pods need every founder to found a cell");
       const FileKind kind = fault.file() == v1::Fault::LOG_FILE ? FileKind::kSegment : FileKind::kSnapshot;
@@ -267,6 +267,7 @@ void World::StrikeProcess(const Strike& strike, Host& host) {
     case v1::Fault::UPGRADE:
     case v1::Fault::MOVE:
     case v1::Fault::COPY_DIRECTORY:
+    case v1::Fault::START_COPY:
     case v1::Fault::RESTORE:
     case v1::Fault::ROLL_BACK:
     case v1::Fault::EMPTY_DIRECTORY:
@@ -296,7 +297,7 @@ void World::LoseDisk(Host& host) {
     return Notify(&Observer::Noted, host.name + " keeps its disk, which the cell cannot spare");
   }
   host.disk_faults.disk_lost = true;
-  host.recovered_once = false;  // it is formatted anew
+  host.once.recovered = false;  // it is formatted anew
   host.disk.Wipe();
   TakeEffect(v1::Fault::LOSE_DISK, {host.id});
   Notify(&Observer::DiskLost, host.id);

@@ -25,7 +25,7 @@ void World::Revive(ProcessId replica) {
 void World::ReplaceDisk(ProcessId replica, Disk disk, bool lost) {
   Host& host = *hosts_[replica];
   host.disk = std::move(disk);
-  host.recovered_once = !host.disk.List().empty();
+  host.once.recovered = !host.disk.List().empty();
   host.halt.reset();
   if (lost && !host.disk_faults.disk_lost) {
     host.disk_faults.disk_lost = true;

@@ -82,6 +82,8 @@ void World::OnConnect(Host& host, const Effects::ConnectOp& op) {
   const ConnectionEnd end = connections_.Add(host.id, host.incarnation, op.conn, to, hello);
   connections_.of(end).zookeeper = zookeeper;
   connections_.of(end).of_proxy = !op.hello.proxy().empty();
+  // Only a replica that looks for itself is answered by its own process.
+  connections_.of(end).refused = to == host.id && (op.hello.role() != v1::Hello::ASKER || endpoint != host.endpoint);
   Attach(host, op.conn, end);
   const bool unreachable = endpoint == kDeadAddress ||
                            (plan_.balancer() && host.actor != nullptr && endpoint != kBalancer && !endpoint.starts_with('c'));
@@ -115,6 +117,9 @@ bool World::CanFind(ProcessId from, ProcessId to) const {
 ProcessId World::Dialled(const Host& host, ConnId conn, std::string_view endpoint) const {
   for (ProcessId proxy = replicas_; proxy < replicas_ + plan_.proxies(); ++proxy) {
     if (hosts_[proxy]->endpoint == endpoint) return proxy;
+  }
+  for (ProcessId copy = processes_; IsCopy(copy); ++copy) {
+    if (hosts_[copy]->endpoint == endpoint) return copy;
   }
   std::vector<ProcessId> found;
   for (ProcessId replica = 0; replica < replicas_; ++replica) {
@@ -159,6 +164,7 @@ void World::HangUp(const Host& host) {
 // Who answers at the address of `replica`. Where one of ours is mistaken, the stranger of the same number is, too: each reaches
 // the other cell.
 ProcessId World::Reached(ProcessId from, ProcessId replica) const {
+  if (has_copy()) return replica;
   const Host& host = *hosts_[from];
   if (plan_.strangers_come_later() && host.actor != nullptr && !(host.handshake.client_served && host.handshake.proxy_served))
     return replica;
@@ -193,6 +199,7 @@ bool World::CanTellDrill(const Host& host) const {
 
 // Connections that lead elsewhere than their endpoint does by now.
 void World::BreakMisled() {
+  if (has_copy()) return;
   for (const auto& host : hosts_) {
     for (const auto& [conn, end] : host->connections) {
       const ProcessId to = connections_.at(end.other()).process;
@@ -217,8 +224,8 @@ void World::OnDialed(const Happening& what) {
   Connection& connection = connections_.of(end);
   const FrameId hello = connection.hello;
   const ProcessId dialler = connection.end[0].process;
-  if (host.node == nullptr || !host.handshake.listening || dialler == host.id) return Refuse(end.other(), !host.machine_up);
-  const bool astray = IsStranger(dialler) != IsStranger(host.id);
+  if (host.node == nullptr || !host.handshake.listening || connection.refused) return Refuse(end.other(), !host.machine_up);
+  const bool astray = !has_copy() && IsStranger(dialler) != IsStranger(host.id);
   if (astray && (plan_.certificates() || connection.zookeeper)) return Refuse(end.other(), false);
   if (astray && !(KnowsCell(hello) && KnowsCell(host.handshake.hello))) return Refuse(end.other(), false);
   connection.end[1] = {Connection::kUp, host.id, host.incarnation, Connections::AcceptedId(end), 0, false};

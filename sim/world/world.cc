@@ -31,7 +31,7 @@ uint64_t HashOf(const Boot& boot) {
 uint32_t StrangersOf(const v1::Plan& plan) {
   const bool any = std::any_of(plan.fault().begin(), plan.fault().end(),
                                [](const v1::Fault& fault) { return fault.kind() == v1::Fault::STRANGER; });
-  return any ? plan.replicas() : 0;
+  return any || HasCopy(plan) ? plan.replicas() : 0;
 }
 
 bool AreCallsOfOne(const Happening& first, const Happening& second) {
@@ -88,6 +88,7 @@ void World::AddHost(ProcessId id, const LocalClock& clock) {
   host.number = id + 1 - (IsReplica(id) ? 0 : IsStranger(id) ? processes_ : replicas_);
   host.name = kind + std::to_string(host.number);
   host.endpoint = host.name;
+  host.stopped = host.is_copy = IsStranger(id) && HasCopy(plan_);
   const v1::Cpu& cpu = plan_.cpu();
   host.cpu.planned = id < replicas_ + plan_.proxies() && cpu.step_ns() + cpu.byte_ns() + cpu.accept_ns() > 0;
 }

@@ -2,7 +2,8 @@
 // drives nodes (servers and clients) through Step exactly as a real driver would, by one queue of events in simulated real time.
 //
 // If addresses of the plan are mistaken for those of another cell (Fault::STRANGER), that cell is there, too: strangers s1 .. sN
-// with the names and the settings of r1 .. rN. What they do is told to the observer, but is no part of the cell under test.
+// with the names and the settings of r1 .. rN. What they do is told to the observer, but is no part of the cell under test. In a
+// plan with Fault::START_COPY the strangers are copies instead, which have addresses of their own and run only once started.
 //
 // Everything a world does is a function of the plan; the trace hash is a fold over every input and every effect carried out.
 #ifndef BRAMAH_SIM_WORLD_WORLD_H_
@@ -156,6 +157,8 @@ class World {
   const std::string& EndpointAt(ProcessId replica) const { return hosts_[replica]->endpoint; }
   bool IsReplica(ProcessId process) const { return process < replicas_; }
   bool IsStranger(ProcessId process) const { return process >= processes_; }
+  bool IsCopy(ProcessId process) const { return process < hosts_.size() && hosts_[process]->is_copy; }
+  bool has_copy() const { return IsCopy(processes_); }
   // Null while the process is down.
   const Node* NodeOf(ProcessId process) const { return hosts_[process]->node.get(); }
   // It will never run again: stopped by the plan, or halted because its disk rotted.
@@ -316,10 +319,13 @@ class World {
     uint32_t crashes = 0;
     uint64_t batches = 0;
     bool machine_up = true;
+    bool is_copy = false;
     bool stopped = false;
     std::optional<HaltReason> halt;
-    bool recovered_once = false;
-    bool committed_once = false;
+    struct {
+      bool recovered = false;
+      bool committed = false;
+    } once;
     uint64_t machine_starts = 1;
     Time down_until = 0;
     Time kept_down_until = 0;    // by an operator

@@ -81,8 +81,11 @@ v1::ItemKind ItemOf(v1::EventKind kind) {
   }
 }
 
-void AddMembers(const v1::Configuration& configuration, v1::Located& located) {
-  for (const v1::Member& member : configuration.members()) located.add_members(member.endpoint());
+void AddMembers(const MasterContext& m, v1::Located& located) {
+  for (const v1::Member& member : m.raft.configuration().members()) {
+    std::string endpoint = m.addresses.Of(m.raft.configuration(), member);
+    if (!endpoint.empty()) located.add_members(std::move(endpoint));
+  }
 }
 
 // Of the list of members, as clients name it; 1 would say that there is none.
@@ -188,10 +191,10 @@ void Master::Locate(const MasterContext& m, v1::Located& located) const {
   for (const v1::Member& member : m.raft.configuration().members()) {
     if (ReplicaId(member.id()) != leader) continue;
     located.set_master(member.id());
-    located.set_endpoint(member.endpoint());
+    located.set_endpoint(m.addresses.Of(m.raft.configuration(), member));
   }
   located.set_epoch(epoch_.value());
-  AddMembers(m.raft.configuration(), located);
+  AddMembers(m, located);
 }
 
 bool Master::HasAuthority(const MasterContext& m) const { return m.ctx.now < m.raft.AuthorityUntil(); }
@@ -353,7 +356,7 @@ void Master::AnswerKeepAlive(MasterContext& m, SessionId session, Time proven_at
   }
   if (const uint64_t version = MembersVersion(m.raft); lease->members_version != 0 && lease->members_version != version) {
     reply.set_members_version(version);
-    AddMembers(m.raft.configuration(), *reply.mutable_located());
+    AddMembers(m, *reply.mutable_located());
   }
   CoreEvent& event = m.ctx.out.Event(CoreEvent::kSessionLease);
   event.session = session;

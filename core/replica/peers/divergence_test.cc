@@ -55,9 +55,11 @@ TEST_F(DivergenceTest, ADivergedLeaderIsRemindedOfItsLastAgreedEntryWithTheFinge
   const ReplicaId leader(2);
   v1::Configuration configuration;
   configuration.add_members()->set_id(leader.value());
+  configuration.mutable_members(0)->set_endpoint("r2:1");
+  const ServerConfig config;
   Peers peers;
   Effects out;
-  peers.Dial(0, configuration, 1, configuration, v1::Hello(), kSecond, out);
+  peers.Dial(0, configuration, 1, Addresses(&config), v1::Hello(), kSecond, out);
   v1::Hello hello;
   hello.set_boot(2);
   hello.set_disk_low(9);

@@ -82,7 +82,11 @@ TEST(KnownToAll, WhoIsAloneWaitsForNobody) {
 
 v1::Configuration MembersUpTo(uint32_t count) {
   v1::Configuration configuration;
-  for (uint32_t id = 1; id <= count; ++id) configuration.add_members()->set_id(id);
+  for (uint32_t id = 1; id <= count; ++id) {
+    v1::Member& member = *configuration.add_members();
+    member.set_id(id);
+    member.set_endpoint("r" + std::to_string(id) + ":1");
+  }
   return configuration;
 }
 
@@ -115,7 +119,8 @@ TEST(JudgeMembers, AMemberWithAnotherDiskIsNone) {
   own.set_disk_low(11);
   Peers peers;
   Effects out;
-  peers.Dial(0, MembersUpTo(3), 1, MembersUpTo(3), own, 1, out);
+  const ServerConfig config;
+  peers.Dial(0, MembersUpTo(3), 1, Addresses(&config), own, 1, out);
   v1::Hello second = Said(2, 7);
   second.set_disk_low(22);
   peers.Up(peers.ConnOf(ReplicaId(2)), second);

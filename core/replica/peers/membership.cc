@@ -111,8 +111,8 @@ void DescribeMembers(const raft::Raft& raft, Time now, google::protobuf::Repeate
   DescribeEach(raft, now, raft.configuration(), members);
 }
 
-void DescribeMembers(const raft::Raft& raft, Time now, v1::Outcome& outcome) {
-  *outcome.mutable_configuration() = raft.committed_configuration();
+void DescribeMembers(const raft::Raft& raft, const Addresses& addresses, Time now, v1::Outcome& outcome) {
+  *outcome.mutable_configuration() = addresses.ForClients(raft.committed_configuration(), raft.committed_configuration());
   outcome.set_applied_index(raft.commit().value());
   DescribeEach(raft, now, outcome.configuration(), *outcome.mutable_members());
 }
@@ -135,9 +135,15 @@ v1::Code RequireFeatures(raft::Context& ctx, raft::Raft& raft, const Peers& peer
   return v1::MEMBERS_CHANGING;
 }
 
-v1::Code ChangeMembers(raft::Context& ctx, raft::Raft& raft, const v1::MemberChange& change) {
+v1::Code ChangeMembers(raft::Context& ctx, raft::Raft& raft, const Addresses& addresses, const v1::MemberChange& change) {
   const v1::Configuration& now = raft.configuration();
   const ReplicaId leaves(change.leaves());
+  // A member that alone was recorded where it is would no longer be elsewhere, and would dial the original of a copy [D-82].
+  const bool records_endpoint = change.has_moves() || change.has_joins();
+  if (const std::optional<v1::Configuration> moved = records_endpoint ? addresses.WithAllMoves(now) : std::nullopt) {
+    if (raft.MayChangeMembers() && raft::IsSettled(now)) raft.ChangeMembers(ctx, *moved);
+    return v1::MEMBERS_CHANGING;
+  }
   if (change.has_moves()) return MoveMember(ctx, raft, change);
   if (!change.has_joins() && !leaves) return v1::MALFORMED;
   if (IsMade(now, change)) return v1::OK;

@@ -3,22 +3,23 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/raft/members.h"
 #include "core/replica/peers/divergence.h"
 #include "core/replica/peers/greeting.h"
 
 namespace bramah::replica {
 
-void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t version, const v1::Configuration& given,
+void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t version, const Addresses& addresses,
                  const v1::Hello& hello, Duration retry, Effects& out) {
   if (complete_ && version == dialled_) return;
   dialled_ = version;
   complete_ = true;
   Time next = kNever;
   for (const v1::Member& member : configuration.members()) {
-    if (member.id() == hello.member()) continue;
+    const bool is_self = member.id() == hello.member();
+    if (ConnOf(ReplicaId(member.id()))) continue;
+    std::string endpoint = is_self ? addresses.ToQuery(configuration) : EndpointOf(member, configuration, addresses);
+    if (endpoint.empty()) continue;
     Peer& peer = peers_[ReplicaId(member.id())];
-    if (peer.conn) continue;
     if (peer.dial_at > now) {
       next = std::min(next, peer.dial_at);
       complete_ = false;
@@ -26,9 +27,11 @@ void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t vers
     }
     peer.conn = ConnId(next_conn_);
     next_conn_ += 2;
+    if (is_self) {
+      Query(now, peer, std::move(endpoint), hello, retry, out);
+      continue;
+    }
     peer.dial_at = now + retry;
-    if (IsRelocated(configuration, given)) peer.as_given = true;
-    const std::string& endpoint = EndpointOf(member, given);
     SOMETIMES(out.probes(), kFallbackDialled, endpoint != member.endpoint());
     v1::Hello& said = out.Connect(peer.conn, endpoint);
     said = hello;
@@ -38,19 +41,22 @@ void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t vers
   armed_at_ = next;
 }
 
-bool Peers::IsRelocated(const v1::Configuration& configuration, const v1::Configuration& given) const {
-  const auto has_moved = [&given](const v1::Member& recorded) {
-    const v1::Member* const started = raft::FindMember(given, ReplicaId(recorded.id()));
-    return started != nullptr && started->endpoint() != recorded.endpoint();
-  };
-  return at_given_endpoint_ && raft::FindMember(configuration, self_) != nullptr &&
-         std::all_of(configuration.members().begin(), configuration.members().end(), has_moved);
+// The greeting names no member, so an original that answers there takes this replica for a client.
+void Peers::Query(Time now, Peer& own, std::string endpoint, const v1::Hello& hello, Duration retry, Effects& out) {
+  constexpr Duration kQueryPauseMax = 30 * kSecond;
+  query_pause_ = endpoint == queried_ ? std::min(2 * query_pause_, kQueryPauseMax) : retry;
+  queried_ = std::move(endpoint);
+  own.dial_at = now + query_pause_;
+  v1::Hello& said = out.Connect(own.conn, queried_);
+  said.set_version(hello.version());
+  said.set_cell(hello.cell());
+  said.set_role(v1::Hello::ASKER);
 }
 
-const std::string& Peers::EndpointOf(const v1::Member& member, const v1::Configuration& given) const {
+std::string Peers::EndpointOf(const v1::Member& member, const v1::Configuration& configuration,
+                              const Addresses& addresses) const {
   const Peer* const peer = peers_.Find(ReplicaId(member.id()));
-  const v1::Member* const other = peer != nullptr && peer->as_given ? raft::FindMember(given, ReplicaId(member.id())) : nullptr;
-  return (other != nullptr ? *other : member).endpoint();
+  return addresses.Of(configuration, member, peer != nullptr && peer->as_listed);
 }
 
 ReplicaId Peers::MemberOf(ConnId conn) const {
@@ -109,7 +115,7 @@ ReplicaId Peers::Down(Time now, ConnId conn, Duration retry) {
   // One that had been of use is dialled again at once, if that was not done just before.
   if (std::exchange(peer.up, false)) return id;
   peer.dial_at = std::max(peer.dial_at, now + retry);
-  peer.as_given = !peer.as_given;
+  peer.as_listed = !peer.as_listed;
   return id;
 }
 

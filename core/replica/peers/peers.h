@@ -11,24 +11,22 @@
 #include "core/api/step.h"
 #include "core/base/small_map.h"
 #include "core/raft/log.h"
+#include "core/replica/peers/addresses.h"
 
 namespace bramah::replica {
 
 class Peers {
  public:
-  Peers() = default;
-  // `at_given_endpoint`: this replica is known to listen at the endpoint that it was started with.
-  Peers(ReplicaId self, bool at_given_endpoint) : self_(self), at_given_endpoint_(at_given_endpoint) {}
-
   // Dials every member of `configuration` but `self` that is not connected or being dialled and whose pause is over; arms
   // kConnect for the rest. `version` changes whenever `configuration` does: in most steps there is nobody to dial and nobody new.
-  // `hello` is what we say. If `given`, the members that this replica was started with, has another endpoint for a member, the
-  // two are tried in turn: so a cell whose replicas have all moved finds together again [D-82]. If all endpoints differ, only the
-  // given ones are tried, because this may be a copy whose original still runs at the recorded ones.
-  void Dial(Time now, const v1::Configuration& configuration, uint64_t version, const v1::Configuration& given,
+  // `hello` is what we say. If a member has a listed endpoint beside its recorded one, the two are tried in turn [D-82]. A
+  // replica that is elsewhere also queries its own recorded endpoint, as a client would, at growing intervals.
+  void Dial(Time now, const v1::Configuration& configuration, uint64_t version, const Addresses& addresses,
             const v1::Hello& hello, Duration retry, Effects& out);
-  // Of those two, the endpoint at which `member` is connected, or else is tried next. Borrowed from the arguments.
-  const std::string& EndpointOf(const v1::Member& member, const v1::Configuration& given) const;
+  // The endpoint at which `member` of `configuration` is connected, or else is tried next; empty: there is none.
+  std::string EndpointOf(const v1::Member& member, const v1::Configuration& configuration, const Addresses& addresses) const;
+  // Where the latest query of this replica for itself went.
+  const std::string& queried() const { return queried_; }
 
   // The member that `conn` was dialled for; none if it is not one of ours.
   ReplicaId MemberOf(ConnId conn) const;
@@ -99,17 +97,17 @@ class Peers {
     uint64_t earlier_fingerprint = 0;
     LogIndex agreed;  // these two: as of KeepIfAgreed, on the same disk
     uint64_t agreed_fingerprint = 0;
-    bool as_given = false;    // the endpoint to dial is the given one
+    bool as_listed = false;   // the endpoint to dial is the listed one
     uint64_t doubted = 0;     // as of Doubted
     bool refused = false;
   };
 
   static v1::StateDigest WithReminder(const Peer& peer, v1::StateDigest message);
-  bool IsRelocated(const v1::Configuration& configuration, const v1::Configuration& given) const;
+  void Query(Time now, Peer& own, std::string endpoint, const v1::Hello& hello, Duration retry, Effects& out);
 
-  ReplicaId self_;
-  bool at_given_endpoint_ = false;
-  SmallMap<ReplicaId, Peer> peers_;
+  SmallMap<ReplicaId, Peer> peers_;  // This replica's own entry is for its queries, and is never up.
+  std::string queried_;
+  Duration query_pause_ = 0;
   uint64_t next_conn_ = 1;  // odd: ours to choose
   bool any_refused_ = false;
   bool complete_ = false;   // nobody of configuration `dialled_` waits to be dialled

@@ -24,7 +24,9 @@ enum OperatorDraw : uint64_t {
   kRemovalTimes,
   kOptionsDraw,
   kAbsenceDraw,
-  kLargeReadTimes
+  kLargeReadTimes,
+  kListenDraw,
+  kCopyTimes,
 };
 
 // A mistake is drawn more often than the rest: it has more variants.
@@ -153,9 +155,12 @@ void AddUpgrade(Author& author, v1::Plan& plan) {
 void AddMoves(Author& author, v1::Plan& plan) {
   const Time together = author.During(10, 90);
   const bool all_at_once = author.dice().Hit(500'000);
-  for (const uint32_t id : author.Some(FoundersOf(plan))) {
+  // A single replica may move by --listen alone.
+  const bool keeps_list = !all_at_once && Dice(plan.seed(), Stream::kOperator, kListenDraw).Hit(600'000);
+  const std::vector<uint32_t> moving = author.Some(FoundersOf(plan));
+  for (const uint32_t id : moving) {
     const Time at = all_at_once ? together : author.During(10, 90);
-    author.Act(v1::Fault::MOVE, id, at);
+    author.Act(v1::Fault::MOVE, id, at).set_amount(keeps_list && moving.size() == 1 ? 1 : 0);
     if (author.dice().Hit(700'000)) author.Order(v1::Operation::CHANGE_MEMBERS, at + kSecond).set_moves(id);
   }
 }
@@ -465,6 +470,16 @@ void DrawOperator(Settings& settings, v1::Plan& plan) {
   }
   DrawInstallation(settings, plan);
   DrawServerOptions(settings, plan);
+}
+
+// The copy runs for the last seconds of the faults, by when pods may have rejoined and members may have changed.
+void AddCopyOfCell(v1::Plan& plan) {
+  Author author(plan, kCopyTimes);
+  if (!author.dice().Hit(plan.pods() ? 600'000 : 50'000) || HasStranger(plan) || !plan.maintenance()) return;
+  constexpr int kQuietFaultsMax = 3;
+  if (plan.knobs().durability() != v1::Knobs::ALWAYS || plan.fault_size() == kQuietFaultsMax) return;
+  const Duration length = std::min(plan.duration_ns() / 2, author.dice().In(4, 16) * ElectionMinOf(plan));
+  AddTimedFault(plan, v1::Fault::START_COPY, "r*", plan.duration_ns() - length, 0);
 }
 
 void AddOperator(const Settings& settings, v1::Plan& plan) {

@@ -247,6 +247,8 @@ void AddNewcomers(const Settings& settings, v1::Plan& plan);
 void DrawOperator(Settings& settings, v1::Plan& plan);
 // Adds what was drawn. Last of all.
 void AddOperator(const Settings& settings, v1::Plan& plan);
+// May start a copy of the cell beside it. Call it last, because the other parts would take it for an operator's story.
+void AddCopyOfCell(v1::Plan& plan);
 // An operator who lets replicas join and leave: members_change_every, disks_lost_ppm.
 void AddMemberChanges(const Settings& settings, v1::Plan& plan);
 

@@ -190,6 +190,8 @@ void CheckOperatorsFault(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Need(fault.process_size() == 1, at(".process"), "an operator acts on one replica at a time");
   bad.Need(!fault.between_effects(), at(".between_effects"), "an operator acts between steps");
   bad.Need(plan.knobs().durability() == v1::Knobs::ALWAYS, at(".kind"), "requires a plan whose logs are always synced");
+  const bool beside_stranger = fault.kind() == v1::Fault::START_COPY && HasFault(plan, v1::Fault::STRANGER);
+  bad.Need(!beside_stranger, at(".kind"), "a plan has one other cell; remove either START_COPY or STRANGER");
   if (fault.kind() != v1::Fault::WRONG_MEMBERS || fault.process_size() != 1) return;
   for (const std::string& name : fault.to()) bad.Process(name, false, false, at(".to"));
   const bool itself = std::find(fault.to().begin(), fault.to().end(), fault.process(0)) != fault.to().end();
@@ -218,7 +220,8 @@ void CheckFault(const v1::Plan& plan, int i, const SlewLimits& slews, Complaints
   const auto is_role = [needs_name](const std::string& name) { return NamesRole(name) && !needs_name; };
   for (const std::string& name : fault.process()) {
     bad.Need(!disk || name[0] != 'c' || name == "c*", at(".process"), "clients have no disk; name a replica");
-    if (!is_role(name)) bad.Process(name, !disk && !of_operator, !of_operator, at(".process"), strikes_strangers);
+    const bool copies_all = fault.kind() == v1::Fault::START_COPY && name == "r*";
+    if (!is_role(name) && !copies_all) bad.Process(name, !disk && !of_operator, !of_operator, at(".process"), strikes_strangers);
   }
   if (of_operator) CheckOperatorsFault(plan, i, bad);
   for (const std::string& name : fault.from()) {

@@ -7,13 +7,15 @@
 //                        The master names r4 as a member in a renewal, and c1 does not record that.
 //   name.last_address    Whatever the resolver does, every second dial of a name goes to the address where it was reached.
 //                        c1 reaches r1, the resolver begins to give a wrong address for r1, and c1 dials that twice.
-//   operator.relocated   A replica that was started with new addresses for all members does not dial the recorded ones.
+//   operator.relocated   A replica that is not where its log has it neither dials nor hands out a recorded endpoint that its
+//                        member list contradicts. A copy of a cell uses no endpoint of its original.
 //                        A copy of r1's directory is started at another address, and dials the original r2.
 //
 // The first three are checked only in plans with the matching field of AddressSettings: `strangers_come_later`, `seed_list` and
 // `resolver_fails`. A dial is not judged for name.last_address once its name has led to another server for a minute, because that
 // cannot be told from a replacement. The checker silently accepts the dials of a process that knows no members yet, the dials of
-// ZooKeeper relays, and the dials of a replica that is not in its own configuration.
+// ZooKeeper relays, the queries with which a replica looks for itself, and what a replica does that is not in its own
+// configuration, unless it is a copy.
 #ifndef BRAMAH_SIM_RUN_CHECKS_ADDRESS_CHECKER_H_
 #define BRAMAH_SIM_RUN_CHECKS_ADDRESS_CHECKER_H_
 
@@ -41,6 +43,8 @@ class AddressChecker {
   void DeliveredToClient(Time at, ProcessId from, ProcessId to, const Message& message);
   // Call this after each step of a replica or client of the cell under test.
   void AfterStep(ProcessId process, const ProcessStep& step);
+  // Call this after each step of a copy.
+  void AfterCopyStep(ProcessId process, const ProcessStep& step);
 
  private:
   // A client or a proxy in its search for the master.
@@ -67,8 +71,10 @@ class AddressChecker {
   void CheckDial(Time at, ProcessId process, Seeker& seeker, const std::string& endpoint);
   // Checks that a proxy does not keep passing over one of the members.
   void CheckProxyDial(Time at, ProcessId process, const std::string& endpoint);
-  // Checks operator.relocated. `recorded` is the configuration that the replica goes by.
-  void CheckPeerDial(Time at, ProcessId process, const v1::Configuration& recorded, const std::string& endpoint);
+  // Checks operator.relocated for a replica of the cell under test.
+  void CheckRelocated(ProcessId process, const ProcessStep& step);
+  // Returns the recorded endpoints that this replica must not use.
+  std::set<std::string> ForbiddenEndpoints(ProcessId process, const v1::Configuration& recorded) const;
 
   const AddressSettings& settings_;
   const World& world_;

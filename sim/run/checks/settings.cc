@@ -124,7 +124,7 @@ AddressSettings AddressSettingsOf(const v1::Plan& plan) {
   const auto has_fault = [&plan](v1::Fault::Kind kind) { return std::ranges::count(plan.fault(), kind, &v1::Fault::kind) > 0; };
   return {.seed_list = plan.seed_list(),
           .strangers_come_later = plan.strangers_come_later(),
-          .moves = has_fault(v1::Fault::MOVE),
+          .moves = has_fault(v1::Fault::MOVE) || HasCopy(plan),
           .resolver_fails = has_fault(v1::Fault::RESOLVER)};
 }
 

@@ -67,7 +67,7 @@ void CheckerSuite::Attach(World& world, RecordState record) {
   }
   holders_ = std::make_unique<HolderChecker>(world, reporter_);
   if (world.plan().maintenance()) trials_ = std::make_unique<Trials>(world, nodes_, reporter_);
-  const bool has_foreign_cell = world.processes_with_strangers() > world.processes();
+  const bool has_foreign_cell = world.processes_with_strangers() > world.processes() && !world.has_copy();
   if (has_foreign_cell) {
     const std::vector<LocalClock> clocks(world.replicas());
     foreign_ = std::make_unique<ReplicaCheckers>(clocks, settings_.foreign_synced_late, settings_.context.quorums, reporter_);
@@ -134,6 +134,7 @@ void CheckerSuite::Stepped(Time at, ProcessId process, const Node& node, const I
   if (name.kind == ProcessName::kReplica) CheckReplica(process, step);
   if (name.kind == ProcessName::kClient) CheckClient(static_cast<const ClientNode&>(node), step);
   if (state.leases.has_value()) state.leases->AfterStep(step);
+  if (world_->IsCopy(process)) return addresses_->AfterCopyStep(process, step);
   if (foreign) return foreign_->AfterStep(at, name.replica(), *step.server, effects);
   if (!reporter_->failed()) CheckCauses(process, step);
   if (addresses_ != nullptr) addresses_->AfterStep(process, step);
@@ -212,13 +213,14 @@ void CheckerSuite::Booted(Time at, ProcessId process) {
   }
   disruptions_->Interrupted(at, process);
   if (addresses_ != nullptr) addresses_->Booted(process);
-  if (name.kind == ProcessName::kForeign) foreign_->Booted(name.replica());
+  if (HasForeignCheckers(name)) foreign_->Booted(name.replica());
   holders_->Disturb(at, process);
 }
 
 void CheckerSuite::Crashed(Time at, ProcessId process, bool machine) {
   const ProcessName name = NameOf(process);
-  if (name.kind == ProcessName::kForeign) return foreign_->Crashed(name.replica(), machine);
+  if (HasForeignCheckers(name)) foreign_->Crashed(name.replica(), machine);
+  if (name.kind == ProcessName::kForeign) return;
   if (name.kind == ProcessName::kReplica) {
     checkers_.ReplicaCrashed(at, name.replica(), machine);
     operators_.Crashed(name.replica());
@@ -244,6 +246,7 @@ void CheckerSuite::NoteStall(Time at, ProcessId process) {
 }
 
 void CheckerSuite::HaltedForGood(Time at, ProcessId process, HaltReason why, const std::string& detail) {
+  if (world_->IsCopy(process)) return reporter_->NotJudged("cause.halt", "a copy may have inherited the damage of its original");
   reporter_->Judged("cause.halt");
   // A replica in service has its state in memory, and must heal a damaged file [ST-21].
   const std::string_view checker = processes_[process].in_service ? "cause.halt" : CheckerOfHalt(why);
@@ -275,7 +278,7 @@ void CheckerSuite::Lifted(Time at) { holders_->DisturbAll(at); }
 void CheckerSuite::DiskOperation(Time at, ProcessId process, const FileOp& op) {
   const ProcessName name = NameOf(process);
   if (name.kind == ProcessName::kReplica) checkers_.DiskOperation(at, name.replica(), op);
-  if (name.kind == ProcessName::kForeign) foreign_->durability.Carried(name.replica(), op);
+  if (HasForeignCheckers(name)) foreign_->durability.Carried(name.replica(), op);
 }
 
 void CheckerSuite::SyncFailed(Time, ProcessId process, FileId file) {
@@ -308,7 +311,7 @@ void CheckerSuite::Sent(Time at, MessageId id, ProcessId from, ProcessId to, Mes
 
 void CheckerSuite::MessageLeft(Time at, ProcessId process, const Claim& claim) {
   const ProcessName name = NameOf(process);
-  if (name.kind == ProcessName::kForeign) foreign_->durability.MessageLeft(at, name.replica(), claim);
+  if (HasForeignCheckers(name)) foreign_->durability.MessageLeft(at, name.replica(), claim);
   if (name.kind != ProcessName::kReplica) return;
   operators_.MessageLeft(at, name.replica(), claim);
   checkers_.MessageLeft(at, name.replica(), claim);

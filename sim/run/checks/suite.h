@@ -14,7 +14,7 @@
 //   9. Trials, if the plan has `maintenance`.
 //
 // After a step of a client the suite calls Checkers, then 4, 5 without ResourceChecker, 7 and 8. After a step of a replica of a
-// foreign cell it calls 4, then that cell's checkers of Raft.
+// foreign cell it calls 4, then that cell's checkers of Raft. After a step of a copy of the cell it calls 4 and 7.
 #ifndef BRAMAH_SIM_RUN_CHECKS_SUITE_H_
 #define BRAMAH_SIM_RUN_CHECKS_SUITE_H_
 
@@ -111,6 +111,7 @@ class CheckerSuite final : public Observer {
 
   // Returns the name by which checkers know the process.
   ProcessName NameOf(ProcessId process) const;
+  bool HasForeignCheckers(ProcessName name) const { return name.kind == ProcessName::kForeign && foreign_ != nullptr; }
   // Makes the calls 1 to 3 of the list above.
   void CheckReplica(ProcessId process, const ProcessStep& step);
   // Passes the step of a client to Checkers, and once more for the cache of its proxy if it runs one.
@@ -145,7 +146,7 @@ class CheckerSuite final : public Observer {
   std::unique_ptr<AddressChecker> addresses_;  // Null unless the plan changes or hides addresses.
   std::unique_ptr<HolderChecker> holders_;
   std::unique_ptr<Trials> trials_;            // Null unless the plan has `maintenance`.
-  std::unique_ptr<ReplicaCheckers> foreign_;  // The checkers of Raft for a foreign cell. Null unless the plan has such a cell.
+  std::unique_ptr<ReplicaCheckers> foreign_;  // The checkers of Raft for a foreign cell. Null for none, and for a copy.
 };
 
 }  // namespace bramah::sim
