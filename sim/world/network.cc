@@ -103,6 +103,7 @@ Resolver::Route World::LookUpName(Host& host, ConnId conn, const std::string& na
   TakeEffect(v1::Fault::RESOLVER, {host.id, named});
   std::vector<std::string> answer;
   if (fault->answer() == v1::Fault::RIGHT_ADDRESS) answer = {name};
+  if (fault->answer() == v1::Fault::NEW_ADDRESS) answer = {NewAddressOf(name)};
   if (fault->answer() == v1::Fault::DEAD_ADDRESS) answer = {kDeadAddress};
   if (fault->answer() == v1::Fault::OTHER_ADDRESS) answer = {EndpointOf((named + 1) % replicas_ + 1)};
   return host.resolver->Dial(now_, conn, name, std::move(answer), static_cast<Duration>(fault->amount()));
@@ -110,7 +111,11 @@ Resolver::Route World::LookUpName(Host& host, ConnId conn, const std::string& na
 
 bool World::CanFind(ProcessId from, ProcessId to) const {
   const std::optional<Resolver>& resolver = hosts_[from]->resolver;
-  return links_.ResolverFaultOf(from, to) == nullptr || (resolver.has_value() && resolver->Knows(hosts_[to]->endpoint));
+  const v1::Fault* const fault = links_.ResolverFaultOf(from, to);
+  if (fault == nullptr) return true;
+  if (fault->answer() == v1::Fault::NEW_ADDRESS) return fault->amount() == 0;
+  const std::string& name = hosts_[to]->endpoint;
+  return resolver.has_value() && resolver->Knows(name) && !resolver->HasMoved(name);
 }
 
 // An endpoint that does not exist refuses, as the dialler's own does. So does a load balancer without a healthy replica.

@@ -13,10 +13,17 @@ constexpr Duration kNameSuccessionTime = 60 * kSecond;
 }  // namespace
 
 Resolver::Route Resolver::Dial(Time now, ConnId conn, const std::string& name, std::vector<std::string> answer, Duration delay) {
+  const std::string new_address = NewAddressOf(name);
+  const std::string right = std::ranges::count(answer, new_address) > 0 ? new_address : name;
+  if (right != name) moved_.insert(name);
   const Lookup& lookup = Ask(now, name, std::move(answer), delay);
   Route route = ChooseRoute(now, name, lookup);
-  attempts_[conn] = {.name = name, .address = route.address};
-  missed_ = Knows(name) && (route.address != name || route.wait > kPromptDialWaitMax);
+  const bool is_right = route.address == right;
+  attempts_[conn] = {.name = name, .address = route.address, .is_right = is_right};
+  if (route.address == name || route.address == new_address) route.address = is_right ? name : "";
+  // Only the resolver can tell where a server has gone.
+  const bool can_know = !HasMoved(name) || (lookup.ends == now && std::ranges::count(lookup.answer, right) > 0);
+  missed_ = Knows(name) && can_know && (!is_right || route.wait > kPromptDialWaitMax);
   int& misses = misses_[name];
   misses = missed_ ? misses + 1 : 0;
   return route;
@@ -40,20 +47,14 @@ Resolver::Route Resolver::ChooseRoute(Time now, const std::string& name, const L
   // A dial waits longer than kPatience only if the book has no address, and then it uses the answer.
   const std::vector<std::string> addresses = wait > AddressBook::kPatience ? lookup.answer : book_.Choose(name);
   if (addresses.empty()) return {.wait = wait, .address = ""};
-  if (addresses.front() == kDeadAddress) {
-    // A dead address stays silent, so the address that was reached before wins the race after the head start.
-    std::string fallback = book_.Fallback(name);
-    if (!fallback.empty()) return {.wait = wait + AddressBook::kHeadStart, .address = std::move(fallback)};
-  }
   return {.wait = wait, .address = addresses.front()};
 }
 
 void Resolver::Greeted(Time now, ConnId conn, const v1::Hello& peer) {
   const auto attempt = attempts_.extract(conn);
   if (attempt.empty()) return;
-  const auto& [name, address] = attempt.mapped();
+  const auto& [name, address, is_right] = attempt.mapped();
   book_.Reached(now, name, address, peer);
-  const bool is_right = address == name;
   first_was_right_.try_emplace(name, is_right);
   if (is_right) {
     astray_since_.erase(name);

@@ -1,7 +1,8 @@
 // Generates four situations that could wrongly take a lock from its holder, or give the lock a second holder:
 //
 //   - An outage is shorter than the holder's lease, so the session should survive it.
-//   - The name resolver is slow, down or wrong during a failover, so a client depends on the addresses that it remembers [D-121].
+//   - During a failover the name resolver is slow, down or wrong, so a client depends on the addresses that it remembers; or the
+//     names have moved, so it must not [D-121].
 //   - A restore drill runs at an address that clients still dial, so they could take it for their cell's successor [D-100].
 //   - A lock's node is removed while its holder has lapsed, and the next master renews that holder's session.
 #include <algorithm>
@@ -75,7 +76,8 @@ void AddResolverTrouble(v1::Plan& plan) {
   trouble.add_to("c*");  // The names of proxies are affected too.
   trouble.set_answer(static_cast<v1::Fault::Answer>(dice.In(0, v1::Fault::Answer_MAX)));
   const bool is_slow = trouble.answer() == v1::Fault::RIGHT_ADDRESS || dice.Hit(200'000);
-  if (is_slow) trouble.set_amount(static_cast<uint64_t>(dice.LogIn(250 * kMillisecond, 10 * kSecond)));
+  if (is_slow && trouble.answer() != v1::Fault::NEW_ADDRESS)
+    trouble.set_amount(static_cast<uint64_t>(dice.LogIn(250 * kMillisecond, 10 * kSecond)));
 
   const Time crash_at = at + dice.In(0, length / 4);
   const Duration down = dice.LogIn(kMillisecond, kSecond);

@@ -108,8 +108,12 @@ void AddressChecker::CheckNames(ProcessId process, const ProcessStep& step) {
       continue;
     }
     step.Judged("name.last_address");
-    if (resolver.MissesOf(name) < 2) continue;
-    step.Report("name.last_address", "has reached " + name + " before, but the resolver has kept two dials in a row from it");
+    const bool has_moved = resolver.HasMoved(name);
+    if (has_moved && resolver.MissesOf(name) > 2) {
+      step.Report("name.last_address", "has dialled " + name + " three times in a row at an address that it has left");
+    } else if (!has_moved && resolver.MissesOf(name) > 1) {
+      step.Report("name.last_address", "has reached " + name + " before, but the resolver has kept two dials in a row from it");
+    }
   }
 }
 

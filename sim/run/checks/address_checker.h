@@ -5,7 +5,8 @@
 //                        r1 serves c1, r1's address passes to a foreign cell, and c1 gets a session there.
 //   name.latest_members  A client or proxy learns the members from its renewals, and dials them.
 //                        The master names r4 as a member in a renewal, and c1 does not record that.
-//   name.last_address    Whatever the resolver does, every second dial of a name goes to the address where it was reached.
+//   name.last_address    Whatever the resolver does, every second dial of a name goes to the address where it was reached. If the
+//                        server has moved, one of three dials goes to the resolver's answer.
 //                        c1 reaches r1, the resolver begins to give a wrong address for r1, and c1 dials that twice.
 //   operator.relocated   A replica that is not where its log has it neither dials nor hands out a recorded endpoint that its
 //                        member list contradicts. A copy of a cell uses no endpoint of its original.

@@ -120,14 +120,50 @@ TEST_F(AddressCheckerTest, AProxyGivesEachMemberItsTurn) {
   EXPECT_EQ(ProxyDials("r1"), "name.latest_members: c1 has dialled 28 times, but never its member r2");
 }
 
-TEST_F(AddressCheckerTest, AReplicaAvoidsTheRecordedAddressesOnlyIfAllHaveChanged) {
+TEST_F(AddressCheckerTest, AReplicaThatIsElsewhereUsesNoRecordedAddressThatItsListContradicts) {
+  settings_.moves = server_.ready = true;
   recorded_ = nodes_.ConfigOf(kR1).bootstrap;
   recorded_.mutable_members(1)->set_endpoint("old2");
-  recorded_.mutable_members(2)->set_endpoint("old3");
   EXPECT_EQ(ReplicaDials("old2"), "");
   recorded_.mutable_members(0)->set_endpoint("old1");
   EXPECT_EQ(ReplicaDials("r2"), "");
-  EXPECT_THAT(ReplicaDials("old2"), testing::StartsWith("operator.relocated: r1 dials old2"));
+  EXPECT_THAT(ReplicaDials("old2"), testing::HasSubstr("dials old2"));
+  out_.Send<v1::Reply>(ConnId(2)).mutable_located()->set_endpoint("old2");
+  EXPECT_THAT(Take(kR1), testing::HasSubstr("sends a client to old2"));
+
+  v1::Member& unnamed = *recorded_.add_members();
+  unnamed.set_id(19);
+  unnamed.set_endpoint("old19");
+  EXPECT_EQ(ReplicaDials("old19"), "");
+  recorded_.mutable_members(2)->set_endpoint("old3");
+  EXPECT_THAT(ReplicaDials("old19"), testing::StartsWith("operator.relocated: "));
+}
+
+TEST_F(AddressCheckerTest, ACopyDialsNoReplicaOfItsOriginal) {
+  for (const std::string endpoint : {"s2", "r2"}) {
+    out_.Connect(ConnId(1), endpoint).set_dialled(2);
+    const Input input = TimerFired{};
+    checker_.AfterCopyStep(kS1, {{{&reporter_, {}, 0}, 0, /*doubted=*/false, ReplicaId(), input, out_}, 0, 1, &server_, nullptr});
+    EXPECT_EQ(Reported().starts_with("operator.relocated: "), endpoint == "r2");
+  }
+}
+
+TEST_F(AddressCheckerTest, OneOfThreeDialsFollowsANameThatHasMoved) {
+  settings_ = {.resolver_fails = true};
+  Resolver& resolver = const_cast<std::optional<Resolver>&>(world_.ResolverOf(kC1)).emplace();
+  const auto dial = [&](std::vector<std::string> answer) {
+    resolver.Dial(0, ConnId(1), "r1", std::move(answer), 0);
+    return ClientDials("r1");
+  };
+  dial({"r1"});
+  resolver.Greeted(0, ConnId(1), v1::Hello());
+  for (int turn = 0; turn < 8; ++turn) EXPECT_EQ(dial({NewAddressOf("r1")}), "");
+  // An answer that lists the former address again and again makes the book behave as if it preferred that.
+  std::vector<std::string> biased(20, "r1");
+  biased.push_back(NewAddressOf("r1"));
+  std::string reports;
+  for (int turn = 0; turn < 4; ++turn) reports += dial(biased);
+  EXPECT_THAT(reports, testing::HasSubstr("three times in a row"));
 }
 
 TEST_F(AddressCheckerTest, EverySecondDialGoesToTheAddressThatWasReached) {
