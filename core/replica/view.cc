@@ -12,6 +12,8 @@ bool ServerView::HasIncomingSnapshot() const { return raft != nullptr && raft->I
 
 bool ServerView::IsInstallingSnapshot() const { return raft != nullptr && raft->installing(); }
 
+bool ServerView::DefersWrites() const { return master != nullptr && master->writes().DefersForDisk(); }
+
 std::vector<FollowerView> ServerView::Followers() const {
   std::vector<FollowerView> followers;
   if (raft == nullptr || role != Role::kLeader) return followers;

@@ -53,6 +53,8 @@ struct ServerView {
   bool HasIncomingSnapshot() const;
   // Returns whether the leader's snapshot is being written to the disk.
   bool IsInstallingSnapshot() const;
+  // Returns whether this replica, as master, keeps a client's write out of its log because of a disk.
+  bool DefersWrites() const;
   // Returns none unless this replica leads.
   std::vector<FollowerView> Followers() const;
   // Returns nothing unless this replica, as master, keeps a lease for the session.

@@ -95,6 +95,8 @@ class WritePipeline {
   // Large writes are deferred while those of their port that are on their way to the log take `bytes`. With 0, all commands are
   // deferred but those that give something up [ST-20]. Makes a retry due if some can go on.
   void SetDiskShare(uint64_t bytes);
+  // Whether a write is deferred because the share is 0.
+  bool DefersForDisk() const { return disk_share_ == 0 && deferred_bytes_ > 0; }
   bool ExternalWaitsForDisk() const { return external_bytes_ >= disk_share_; }
   // About what the writes in flight add to the state.
   uint64_t growth() const { return growth_ + external_bytes_; }

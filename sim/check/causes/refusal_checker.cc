@@ -73,7 +73,7 @@ void RefusalChecker::FollowLeader(const ProcessStep& step) {
   Leadership& leader = leaders_[step.number];
   if (leader.term != step.server->term) leader = {.term = step.server->term, .began = step.local, .link_lost = step.local};
   const auto* const append = step.Received<v1::AppendReply>();
-  const bool answers_append = append != nullptr && append->term() == leader.term.value();
+  const bool answers_append = append != nullptr && append->term() == leader.term.value() && !append->waits_for_disk();
   if (answers_append || step.Received<v1::SnapshotReply>() != nullptr) leader.heard[step.sender.value()] = step.local;
   const auto* const down = std::get_if<ConnDown>(&step.input);
   if (down != nullptr && IsDialled(down->conn)) leader.link_lost = step.local;

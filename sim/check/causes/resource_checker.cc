@@ -69,6 +69,8 @@ void ResourceChecker::AfterStep(const ProcessStep& step) {
   }
   const bool gives_up_lease = step.local < own.authority_until && view.role != replica::Role::kLeader;
   if (gives_up_lease) CheckStepDown(step, own);
+  if (!gives_up_lease && own.authority_until != 0 && view.role != replica::Role::kLeader) CheckLostQuorum(step, own);
+  FollowRounds(step, own);
   own.stepped_at = step.local;
   own.authority_until = view.authority_until;
   own.term = view.term;
@@ -174,7 +176,9 @@ void ResourceChecker::CheckStepDown(const ProcessStep& step, const Replica& own)
       view.term != own.term || view.standing == v1::STANDING_REMOVED || step.Has(CoreEvent::kTransferred) || step.doubted;
   if (!decides_itself || has_other_cause) return;
   step.Judged("cause.halt");
-  if (view.durable >= view.log->last()) return step.Report("cause.halt/step_down", "steps down although its disk is up to date");
+  if (std::min(view.durable, view.commit) >= view.log->last()) {
+    return step.Report("cause.halt/step_down", "steps down although no entry waits for a disk");
+  }
 
   // The others' signs of life were at most an election timeout old when a follower answered the round on which the lease rests.
   // The lease lasts for another election timeout, and a third is allowed as a margin.
@@ -185,6 +189,36 @@ void ResourceChecker::CheckStepDown(const ProcessStep& step, const Replica& own)
   if (!settings_.quorums.AreBothMet(view.configuration, settings_.replicas, is_other_and_alive)) {
     step.Report("cause.halt/step_down", "steps down for its disk although the others cannot elect a successor");
   }
+}
+
+void ResourceChecker::CheckLostQuorum(const ProcessStep& step, const Replica& own) const {
+  if (!std::holds_alternative<TimerFired>(step.input) || step.server->term != own.term || step.Has(CoreEvent::kTransferred))
+    return;
+  step.Judged("cause.halt");
+  const auto would_answer = [&](ReplicaId id) {
+    const Replica& other = replicas_[id.value() - 1];
+    return id.value() == step.number || (other.term == own.term && other.unanswered_round > own.leased_round);
+  };
+  if (!settings_.quorums.AreBothMet(step.server->configuration, settings_.replicas, would_answer)) return;
+  step.Report("cause.halt/step_down", "steps down because followers that hear it wait for their disks");
+}
+
+void ResourceChecker::FollowRounds(const ProcessStep& step, Replica& own) {
+  const replica::ServerView& view = *step.server;
+  if (step.local < view.authority_until) {
+    step.ForEachSent<v1::AppendRequest>([&own](ConnId, const v1::AppendRequest& sent) { own.leased_round = sent.round(); });
+  }
+  if (view.term != own.term || view.durable != own.durable) own.unanswered_round = 0;
+  if (step.Received<v1::AppendRequest>() == nullptr) return;
+  const bool has_durable_term = view.log->Knows(view.durable) && view.log->TermAt(view.durable) == view.term;
+  uint64_t round = 0;
+  bool leaves = false;
+  for (const Effects::Ref ref : step.effects.ops()) {
+    if (ref.op != Effects::Op::kSend || step.effects.send(ref).kind != MessageKind::kAppendReply) continue;
+    round = static_cast<const v1::AppendReply*>(step.effects.send(ref).body)->round();
+    leaves = leaves || step.effects.send(ref).after.log == 0;
+  }
+  if (round != 0) own.unanswered_round = has_durable_term && !leaves ? round : 0;
 }
 
 }  // namespace bramah::sim

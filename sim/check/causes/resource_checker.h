@@ -8,8 +8,8 @@
 //   Broken by: a master accepts a write that makes the state as large as half of its volume.
 // resource.log_lag: entries that wait are written whenever the disk works. A replica that syncs once a second does so in time.
 //   Broken by: a replica has an unwritten entry, and its disk stays idle for more than 5 s.
-// cause.halt/step_down: a leader gives up a valid leader lease by itself only if its disk lags and the others can elect a
-//   successor.
+// cause.halt/step_down: a leader gives up a valid leader lease by itself only if entries wait for a disk and the others can
+//   elect a successor. It does not lose its lease because followers wait for their disks.
 //   Broken by: both followers are down, and the leader steps down because its disk is slow.
 //
 // A leader whose log exceeds `resident_bytes` counts as not judged, because it may keep entries for a follower that recovers.
@@ -60,6 +60,10 @@ class ResourceChecker {
     Term term;                 // The term after the previous step.
     LogIndex durable;          // The last entry on disk after the previous step.
 
+    uint64_t leased_round = 0;  // As leader: the latest round that it began while it had its lease.
+    // As follower: the latest round of its term whose responses all wait for its disk, although the term is durable. Else 0.
+    uint64_t unanswered_round = 0;
+
     int log_batches = 0;         // The batches in flight in the log's disk queue.
     int bulk_batches = 0;        // The batches in flight in the other disk queue.
     Time failed_at = INT64_MIN;  // When a batch last failed.
@@ -85,6 +89,10 @@ class ResourceChecker {
   void CheckState(const ProcessStep& step) const;
   // Checks a replica that has given up a valid leader lease in this step.
   void CheckStepDown(const ProcessStep& step, const Replica& own) const;
+  // Checks a leader that has stepped down in this step, because no majority has answered it since its lease ended.
+  void CheckLostQuorum(const ProcessStep& step, const Replica& own) const;
+  // Updates `leased_round` and `unanswered_round`.
+  static void FollowRounds(const ProcessStep& step, Replica& own);
 
   ResourceSettings settings_;
   std::vector<Replica> replicas_;  // The replica rN is at index N - 1.

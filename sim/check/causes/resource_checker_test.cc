@@ -114,6 +114,33 @@ TEST_F(ResourceCheckerTest, ALeaderKeepsItsLeaseIfTheOthersAreNoElectionQuorum) 
   EXPECT_EQ(StepDownAt(2 * kSecond), "cause.halt/step_down");
 }
 
+TEST_F(ResourceCheckerTest, ALeaderMustNotLoseItsLeaseBecauseAFollowersResponseWaitsForTheDisk) {
+  for (const uint32_t id : {1, 2, 3}) members_.add_members()->set_id(id);
+  AppendEntries(2);
+  server_.configuration = &members_;
+  server_.term = Term(1);
+  server_.durable = LogIndex(1);
+  const auto take = [this](uint32_t number, Time at, const Input& input = TimerFired{}) {
+    ProcessStep step = OfReplica(at, input);
+    step.number = number;
+    checker_.AfterStep(step);
+  };
+  for (const bool waits : {false, true}) {
+    checker_ = ResourceChecker({.replicas = 3, .resident_bytes = 5'000});
+    server_.role = replica::Role::kFollower;
+    out().Send<v1::AppendReply>(ConnId(2), After{waits ? 1u : 0u, 0}).set_round(1);
+    const v1::AppendRequest request;
+    take(2, 0, Arrival(2, request));
+    server_.role = replica::Role::kLeader;
+    server_.authority_until = kSecond;
+    take(1, 0);
+    server_.role = replica::Role::kFollower;
+    server_.authority_until = 0;
+    take(1, 2 * kSecond);
+    EXPECT_EQ(Reported(), waits ? "cause.halt/step_down" : "");
+  }
+}
+
 TEST_F(ResourceCheckerTest, ALateSyncIsDueAfterASecondOfAnIdleDisk) {
   checker_ = ResourceChecker({.replicas = 1, .resident_bytes = 5'000, .syncs_every_second = true});
   AppendEntries(1);

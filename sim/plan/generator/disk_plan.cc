@@ -3,6 +3,8 @@
 //
 //   - Each replica has a small volume, which the clients may try to overfill.
 //   - A disk hangs or fills under steady writes, so that entries pile up in memory.
+//   - The master's disk hangs while its log outruns a slow snapshot.
+//   - A majority of the disks hang or fill at once.
 //   - The master's files are damaged just before it has to read them for a follower.
 #include <algorithm>
 #include <string>
@@ -17,7 +19,7 @@ namespace bramah::sim {
 namespace {
 
 // Entities of Stream::kVolumes.
-enum VolumeDraw : uint8_t { kVolumeDraw, kDiskStoryDraw };
+enum VolumeDraw : uint8_t { kVolumeDraw, kDiskStoryDraw, kLongWaitDraw };
 
 enum class DiskStory : uint8_t {
   kHang,                  // The master's disk hangs once, and then stays slow.
@@ -61,11 +63,7 @@ void LimitVolumes(Dice& dice, v1::Plan& plan) {
   const auto is_large = [](const auto& work) { return work.bytes() > kGrowthBytes; };
   if (std::ranges::any_of(plan.operation(), is_large) || std::ranges::any_of(plan.workload(), is_large)) return;
   plan.mutable_disk()->set_volume_bytes(static_cast<uint64_t>(dice.In(2 << 20, 3 << 20)));
-  v1::Knobs& knobs = *plan.mutable_knobs();
-  knobs.set_segment_bytes(64 << 10);
-  // Snapshots are saved at their default speed, because the log cannot be trimmed until they are done.
-  knobs.clear_save_work_max();
-  knobs.clear_save_pause_ns();
+  plan.mutable_knobs()->set_segment_bytes(64 << 10);
 }
 
 // Clients write more than the volume allows, and remove those files three seconds later.
@@ -153,6 +151,50 @@ void DamageInService(Dice& dice, v1::Plan& plan) {
   plan.mutable_knobs()->set_resident_bytes(static_cast<uint64_t>(dice.LogIn(1, 500)));
 }
 
+// A wait that outlasts the time in which a majority has to elect a leader.
+Duration LongDiskWait(const v1::Plan& plan) {
+  return 2'500 * kMillisecond + 21 * ElectionMinOf(plan) + plan.knobs().founding_wait_ns();
+}
+
+// Clients rewrite a state of about a sixth of the volume, whose snapshots are slow. Then the master's disk hangs.
+void HangDuringSnapshot(Time from, Dice& dice, v1::Plan& plan) {
+  const SteadyWork writes{.kind = v1::Operation::SET, .prefix = "/steady", .count = 90, .paths = 20, .bytes = kGrowthBytes};
+  const Time at = from + dice.In(writes.count / 3, writes.count * 2 / 3) * kSteadyWorkInterval;
+  const Duration length = LongDiskWait(plan);
+  ClearWayForStory(at + length + kSecond, plan);
+  LimitVolumes(dice, plan);
+  plan.mutable_knobs()->set_save_work_max(1);
+  plan.mutable_knobs()->set_save_pause_ns(dice.In(20, 40) * kMillisecond);
+  plan.mutable_knobs()->set_snapshot_chunk_bytes(64 << 10);
+  AddSteadyWork(writes, from, dice, plan);
+  AddTimedFault(plan, v1::Fault::SLOW_DISK, kMaster, at, kSecond).set_amount(static_cast<uint64_t>(length));
+}
+
+// The disks of all founders but one hang or fill. Or just too few are left for a master that reaches only one sound follower.
+void StopSeveralDisks(Time at, Dice& dice, v1::Plan& plan) {
+  const uint32_t founders = FoundersOf(plan);
+  const Duration length = LongDiskWait(plan);
+  ClearWayForStory(at + length + kSecond, plan);
+  const SteadyWork writes{.kind = v1::Operation::SET, .prefix = "/steady", .count = 60, .paths = 8, .bytes = kSteadyWriteBytes};
+  AddSteadyWork(writes, at, dice, plan);
+  plan.mutable_knobs()->set_segment_bytes(32 << 10);
+  const bool hangs = dice.Hit(500'000);
+  if (founders == 5) {
+    v1::Fault& cut = AddLinkFault(plan, v1::Fault::CUT, kMaster, "r4", at, length);
+    cut.add_to("r5");
+    cut.set_both_ways(true);
+  }
+  v1::Fault& stop =
+      AddTimedFault(plan, hangs ? v1::Fault::SLOW_DISK : v1::Fault::NO_SPACE, kFollower, at, hangs ? kSecond : length);
+  if (hangs) stop.set_amount(static_cast<uint64_t>(length));
+  if (founders == 5 && dice.Hit(700'000)) return;
+  stop.clear_process();
+  const auto spared = static_cast<uint32_t>(dice.In(1, founders));
+  for (uint32_t id = 1; id <= founders; ++id) {
+    if (id != spared) stop.add_process(EndpointOf(id));
+  }
+}
+
 // A link with limited bandwidth could not carry the writes of these stories within the run.
 bool CarriesSteadyWrites(const v1::Plan& plan) { return plan.network().bytes_per_second() == 0; }
 
@@ -163,12 +205,28 @@ void DrawVolumes(v1::Plan& plan) {
   if (dice.Hit(400'000) && CarriesSteadyWrites(plan)) OutgrowVolume(dice, plan);
 }
 
+// Returns whether it has added a story in which disks keep the cell waiting for long.
+bool DrawLongWait(bool quiet, v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kVolumes, kLongWaitDraw);
+  const Time from = DrawDiskStoryStart(dice, plan);
+  if (!dice.Hit(quiet ? 300'000 : 40'000) || from + LongDiskWait(plan) + 3 * kSecond > plan.duration_ns()) return false;
+  if (quiet) plan.clear_fault();
+  if (dice.Hit(500'000)) {
+    HangDuringSnapshot(from, dice, plan);
+  } else {
+    StopSeveralDisks(from, dice, plan);
+  }
+  return true;
+}
+
 // Adds at most one DiskStory. In a quiet plan, the story replaces all other faults.
 void DrawDiskStory(const Settings& settings, bool quiet, v1::Plan& plan) {
   if (!CarriesSteadyWrites(plan) || FoundersOf(plan) < 3) return;
   // A quiet plan that is about another cell or about an operator's story keeps its faults.
   const auto is_of_operator = [](const v1::Fault& fault) { return IsOfOperator(fault.kind()); };
   if (quiet && (HasStranger(plan) || std::ranges::any_of(plan.fault(), is_of_operator))) return;
+
+  if (DrawLongWait(quiet, plan)) return;
 
   Dice dice(plan.seed(), Stream::kVolumes, kDiskStoryDraw);
   const auto story = static_cast<DiskStory>(dice.In(0, static_cast<int64_t>(DiskStory::kDamage)));

@@ -40,7 +40,7 @@ void MajorityChecker::Restart() {
   campaigned_.assign(campaigned_.size(), false);
 }
 
-// A leader without work counts only if it could commit: its own word is not enough.
+// A leader without work counts only if it could commit: its own word is not enough. A write that it defers is work.
 bool MajorityChecker::Progresses() {
   const std::optional<ProcessId> leader = LeaderOf(world_);
   if (!leader.has_value()) return false;
@@ -63,7 +63,7 @@ bool MajorityChecker::Progresses() {
   if (!MayDecide(view.configuration, world_.replicas(), QuorumsOf(world_.plan()).commit, answers)) return committed;
   const bool moved = position != position_;
   position_ = position;
-  return moved || view.commit == view.log->last();
+  return moved || (view.commit == view.log->last() && !view.DefersWrites());
 }
 
 std::optional<std::string> MajorityChecker::Look(bool may_found) {

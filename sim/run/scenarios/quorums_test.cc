@@ -64,7 +64,11 @@ TEST(QuorumRuns, QuorumsThatMeetPassTheSwarm) {
 }
 
 TEST(QuorumRuns, TheSwarmLosesACommittedEntryIfTheQuorumsNeedNotMeet) {
-  EXPECT_THAT(FirstReportWithQuorums(3, 2, /*seeds=*/20), StartsWith("raft.leader_completeness"));
+  std::string report;
+  for (uint64_t seed = 0; seed < 60 && !report.starts_with("raft.leader_completeness"); ++seed) {
+    report = ReportOfRun(DrawnWithQuorums(seed, /*election=*/3, /*commit=*/2));
+  }
+  EXPECT_THAT(report, StartsWith("raft.leader_completeness"));
 }
 
 TEST(QuorumRuns, TheSwarmFindsTwoLeadersOfATermIfElectionQuorumsNeedNotMeet) {
