@@ -167,7 +167,7 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
   if (dialled == config->self) return OnQueryUp(ctx, up);
   const bool as_member = theirs.role() == v1::Hello::PEER || theirs.role() == v1::Hello::SERVER;
   const bool of_replica = as_member && theirs.proxy().empty() && theirs.cell() == config->cell && MaySay(up.proven, theirs);
-  if (of_replica) standing.Hear(raft, theirs, dialled);
+  if (of_replica) standing.Hear(ctx.now, raft, theirs, dialled);
   if (dialled) return OnDialledUp(ctx, dialled, up);
   if (const Refusal unproven = JudgeCertificate(peers, up)) return TurnAway(up.conn, theirs.features(), unproven, ctx.out);
   const ReplicaId member(theirs.role() == v1::Hello::PEER ? theirs.member() : 0);

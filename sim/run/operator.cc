@@ -173,10 +173,6 @@ void Operator::Finish() {
       GiveMembersToJoiner(replica);
       Readdress(replica, 0);
     }
-    // An empty founder remembers a replica with another list until it restarts. A larger cell is founded without it.
-    const replica::ServerView* const view = ServerAt(world_, replica);
-    const bool blocks_founding = view != nullptr && view->standing == v1::STANDING_OTHER_FOUNDERS && FoundersOf(plan_) < 3;
-    if (blocks_founding && !misconfigured_.empty()) world_.Restart(replica, 2 * kSecond);
     if (!misconfigured_.contains(replica)) continue;
     world_.Restart(replica, 0);
     nodes_.ConfigOf(replica) = MakeServerConfig(plan_, ReplicaId(replica + 1));

@@ -3,8 +3,16 @@
 #include <string>
 
 #include "core/base/hash.h"
+#include "core/raft/members.h"
 
 namespace bramah::replica {
+namespace {
+
+// A replica that is no founder is never dialled, so only its silence shows that its list was corrected. Until then it is turned
+// away, and greets again and again.
+constexpr Duration kStrangersDissent = 5 * kSecond;
+
+}  // namespace
 
 uint64_t FoundersHash(const ServerConfig& config) {
   if (config.bootstrap.members().empty()) return 0;
@@ -24,7 +32,7 @@ void Founding::Start(Time now, bool claimed) {
 }
 
 // A replica that expects another member at this endpoint has an outdated address, and claims nothing.
-void Founding::Hear(const v1::Hello& theirs, ReplicaId dialled) {
+void Founding::Hear(Time now, const v1::Hello& theirs, ReplicaId dialled) {
   const ReplicaId other(theirs.member());
   if (!dialled && theirs.dialled() != 0 && ReplicaId(theirs.dialled()) != config_->self) return;
   if (theirs.cell_id() != 0 && !claimed_) {
@@ -32,7 +40,7 @@ void Founding::Hear(const v1::Hello& theirs, ReplicaId dialled) {
     claimant_ = other;
   }
   if (theirs.founders() != 0 && theirs.founders() != FoundersHash(*config_)) {
-    dissenters_.insert(other);
+    dissenters_[other] = raft::FindMember(config_->bootstrap, other) != nullptr ? kNever : now + kStrangersDissent;
   } else {
     dissenters_.erase(other);
   }
@@ -55,11 +63,18 @@ ReplicaId Founding::FirstAwaited() const {
 v1::Standing Founding::standing(Time now) const {
   if (claimed_) return v1::STANDING_CLAIMED;
   if (!config_->founding.allowed) return v1::STANDING_NEVER_FOUND;
-  if (!dissenters_.empty()) return v1::STANDING_OTHER_FOUNDERS;
+  if (FirstDissenter(now)) return v1::STANDING_OTHER_FOUNDERS;
   if (now < listens_until_) return v1::STANDING_LISTENING;
   return FirstAwaited() ? v1::STANDING_AWAITS_FOUNDERS : v1::STANDING_MEMBER;
 }
 
-ReplicaId Founding::met() const { return claimed_ || dissenters_.empty() ? claimant_ : *dissenters_.begin(); }
+ReplicaId Founding::FirstDissenter(Time now) const {
+  for (const auto& [dissenter, until] : dissenters_) {
+    if (now < until) return dissenter;
+  }
+  return {};
+}
+
+ReplicaId Founding::met(Time now) const { return claimed_ ? claimant_ : FirstDissenter(now); }
 
 }  // namespace bramah::replica

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 
+#include "absl/container/btree_map.h"
 #include "absl/container/btree_set.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
@@ -25,12 +26,12 @@ class Founding {
   // The replica listens from now on. `claimed`: a cell has claimed it in an earlier boot.
   void Start(Time now, bool claimed);
   // A replica of a cell of this name has greeted. `dialled`: the member that this one has dialled; none: it has accepted.
-  void Hear(const v1::Hello& theirs, ReplicaId dialled);
+  void Hear(Time now, const v1::Hello& theirs, ReplicaId dialled);
 
   // STANDING_MEMBER if it may found a cell, else why not.
   v1::Standing standing(Time now) const;
   // The replica that is the reason; none if there is none, or it was met in an earlier boot.
-  ReplicaId met() const;
+  ReplicaId met(Time now) const;
   bool claimed() const { return claimed_; }
   // Returns whether it founds no cell without this member, whose latest greeting does not allow that [D-126].
   bool Awaits(ReplicaId member) const;
@@ -38,12 +39,15 @@ class Founding {
   ReplicaId FirstAwaited() const;
 
  private:
+  // Returns none if no replica with other founders keeps this one from founding a cell.
+  ReplicaId FirstDissenter(Time now) const;
+
   const ServerConfig* config_;
   Time listens_until_ = 0;
   bool claimed_ = false;
   ReplicaId claimant_;
-  absl::btree_set<ReplicaId> dissenters_;  // whose latest greeting named other founders
-  absl::btree_set<ReplicaId> fellows_;     // whose latest greeting was that of an unclaimed founder of the same cell
+  absl::btree_map<ReplicaId, Time> dissenters_;  // whose latest greeting named other founders, and until when that counts
+  absl::btree_set<ReplicaId> fellows_;           // whose latest greeting was that of an unclaimed founder of the same cell
 };
 
 }  // namespace bramah::replica

@@ -39,9 +39,9 @@ TEST_F(FoundingTest, CanBeForbidden) {
 
 TEST_F(FoundingTest, AClaimLastsAlsoAcrossARestart) {
   other_.set_cell_id(7);
-  founding_.Hear(other_, /*dialled=*/ReplicaId(2));
+  founding_.Hear(0, other_, /*dialled=*/ReplicaId(2));
   EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_CLAIMED);
-  EXPECT_EQ(founding_.met(), ReplicaId(2));
+  EXPECT_EQ(founding_.met(kSecond), ReplicaId(2));
   Founding restarted(&config_);
   restarted.Start(0, /*claimed=*/true);
   EXPECT_EQ(restarted.standing(kSecond), v1::STANDING_CLAIMED);
@@ -50,7 +50,7 @@ TEST_F(FoundingTest, AClaimLastsAlsoAcrossARestart) {
 TEST_F(FoundingTest, ACellThatExpectsAnotherMemberHereClaimsNothing) {
   other_.set_cell_id(7);
   other_.set_dialled(5);
-  founding_.Hear(other_, /*dialled=*/ReplicaId());
+  founding_.Hear(0, other_, /*dialled=*/ReplicaId());
   EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_MEMBER);
 }
 
@@ -59,11 +59,22 @@ TEST_F(FoundingTest, WaitsUntilTheFoundersAgreeOnMembersAndOperators) {
   with_operators.operators = {"ann"};
   for (const ServerConfig& theirs : {FounderOf({1, 2}), with_operators}) {
     other_.set_founders(FoundersHash(theirs));
-    founding_.Hear(other_, /*dialled=*/ReplicaId(2));
+    founding_.Hear(0, other_, /*dialled=*/ReplicaId(2));
     EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_OTHER_FOUNDERS);
     other_.set_founders(FoundersHash(FounderOf({3, 2, 1})));
-    founding_.Hear(other_, /*dialled=*/ReplicaId(2));
+    founding_.Hear(0, other_, /*dialled=*/ReplicaId(2));
     EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_MEMBER);
+  }
+}
+
+// [D-77]
+TEST_F(FoundingTest, ForgetsTheListOfAReplicaThatIsNoFounderOnceThatFallsSilent) {
+  other_.set_founders(FoundersHash(FounderOf({1, 4})));
+  for (const uint32_t id : {4, 2}) {
+    other_.set_member(id);
+    founding_.Hear(kSecond, other_, /*dialled=*/ReplicaId());
+    EXPECT_EQ(founding_.standing(6 * kSecond - 1), v1::STANDING_OTHER_FOUNDERS);
+    EXPECT_EQ(founding_.standing(6 * kSecond), id == 4 ? v1::STANDING_MEMBER : v1::STANDING_OTHER_FOUNDERS);
   }
 }
 
@@ -77,7 +88,7 @@ TEST_F(FoundingTest, WithAllItNeedsTheLatestGreetingOfEachMemberToBeThatOfAnUncl
     hello.set_founders(FoundersHash(config_));
     return hello;
   };
-  founding_.Hear(greeting(2), ReplicaId(2));
+  founding_.Hear(0, greeting(2), ReplicaId(2));
   EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_AWAITS_FOUNDERS);
   EXPECT_EQ(founding_.FirstAwaited(), ReplicaId(3));
   v1::Hello claimed = greeting(3);
@@ -87,9 +98,9 @@ TEST_F(FoundingTest, WithAllItNeedsTheLatestGreetingOfEachMemberToBeThatOfAnUncl
   v1::Hello successor = spare;
   successor.set_member(19);
   for (const v1::Hello& theirs : {claimed, spare, successor}) {
-    founding_.Hear(greeting(3), ReplicaId());
+    founding_.Hear(0, greeting(3), ReplicaId());
     EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_MEMBER);
-    founding_.Hear(theirs, ReplicaId(3));
+    founding_.Hear(0, theirs, ReplicaId(3));
     EXPECT_EQ(founding_.standing(kSecond), v1::STANDING_AWAITS_FOUNDERS) << theirs.ShortDebugString();
   }
 }

@@ -14,7 +14,8 @@ namespace {
 Refusal JudgeStranger(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs) {
   if (configuration.members().empty()) return {};
   if (ReplicaId(theirs.member()) <= raft::LatestMember(configuration)) return WasRemoved();
-  if (ours.cell_id() == 0 || theirs.cell_id() == ours.cell_id()) return {};
+  const bool fits = ours.cell_id() == 0 ? !AreDifferent(ours.founders(), theirs.founders()) : theirs.cell_id() == ours.cell_id();
+  if (fits) return {};
   return {v1::PERMISSION_DENIED, "that replica is not a member of this cell; compare the member lists of both"};
 }
 

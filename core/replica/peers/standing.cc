@@ -51,8 +51,8 @@ void Standing::JoinCell(const raft::Raft& raft, uint64_t cell_id, Effects& out) 
   Announce(raft, out);
 }
 
-void Standing::Hear(const raft::Raft& raft, const v1::Hello& theirs, ReplicaId dialled) {
-  if (!raft.log().last()) founding_.Hear(theirs, dialled);
+void Standing::Hear(Time now, const raft::Raft& raft, const v1::Hello& theirs, ReplicaId dialled) {
+  if (!raft.log().last()) founding_.Hear(now, theirs, dialled);
 }
 
 void Standing::HearLeader(Time now, const v1::AppendRequest& request) {
@@ -93,7 +93,7 @@ void Standing::Follow(raft::Context& ctx, const raft::Raft& raft) {
   SOMETIMES(ctx.out.probes(), kFoundingPrevented, standing_ == v1::STANDING_CLAIMED || standing_ == v1::STANDING_OTHER_FOUNDERS);
   CoreEvent& event = ctx.out.Event(CoreEvent::kStandingChanged);
   event.reason = standing_;
-  event.replica = standing_ == v1::STANDING_AWAITS_FOUNDERS ? founding_.FirstAwaited() : founding_.met();
+  event.replica = standing_ == v1::STANDING_AWAITS_FOUNDERS ? founding_.FirstAwaited() : founding_.met(ctx.now);
 }
 
 // An id that the cell has used and removed is no contradiction: command lines outlive changes of members.

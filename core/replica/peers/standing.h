@@ -39,7 +39,7 @@ class Standing {
   void Follow(raft::Context& ctx, const raft::Raft& raft);
 
   // Records the handshake of a replica whose cell has the same name. It matters only while the log is empty.
-  void Hear(const raft::Raft& raft, const v1::Hello& theirs, ReplicaId dialled);
+  void Hear(Time now, const raft::Raft& raft, const v1::Hello& theirs, ReplicaId dialled);
   // Records what a leader has committed, if this replica has not heard that leader lately.
   void HearLeader(Time now, const v1::AppendRequest& request);
   // Fills in the replica's standing, its disk, and what it waits for. `applied`: the last entry that it has applied.

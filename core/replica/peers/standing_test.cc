@@ -22,7 +22,7 @@ class StandingTest : public testing::Test {
     v1::Hello theirs;
     theirs.set_member(2);
     theirs.set_cell_id(9);
-    standing_.Hear(raft_, theirs, /*dialled=*/ReplicaId(2));
+    standing_.Hear(0, raft_, theirs, /*dialled=*/ReplicaId(2));
     standing_.Follow(ctx_, raft_);
   }
 

@@ -7,6 +7,12 @@
 #include "core/base/time_text.h"
 
 namespace bramah::sim {
+namespace {
+
+// The 5 s of D-77, on a clock that may be fast.
+constexpr Duration kOtherListHeeded = 4 * kSecond;
+
+}  // namespace
 
 MistakeChecker::MistakeChecker(uint32_t replicas, Duration founding_wait, Reporter* reporter)
     : founding_wait_(founding_wait), reporter_(reporter), seen_(replicas) {
@@ -17,6 +23,7 @@ void MistakeChecker::Made(ReplicaId replica, Mistake mistake) {
   Seen& seen = Of(replica);
   seen.mistake = mistake;
   seen.stopped = seen.knows_claim = seen.knows_evidence = seen.exposed = seen.met_cell = false;
+  seen.other_list_at.reset();
 }
 
 void MistakeChecker::Booted(Time at, ReplicaId replica, bool may_found, bool with_all) {
@@ -35,6 +42,7 @@ void MistakeChecker::Crashed(ReplicaId replica) {
   seen.batches = 0;
   seen.exposed = seen.knows_evidence;
   seen.met_cell = seen.knows_claim;
+  seen.other_list_at.reset();
 }
 
 void MistakeChecker::DiskAnswered(ReplicaId replica, bool failed) {
@@ -77,7 +85,8 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
   } else if (const auto* hello = message.As<v1::Hello>(); hello != nullptr && hello->member() == from.value()) {
     const bool other_list =
         seen.mistake == Mistake::kWrongMembers && Of(from).mistake == Mistake::kNone && hello->founders() != 0;
-    seen.met_cell = seen.met_cell || (seen.mistake != Mistake::kNone && (hello->cell_id() != 0 || other_list));
+    seen.hears_other_list = other_list;
+    seen.met_cell = seen.met_cell || (seen.mistake != Mistake::kNone && hello->cell_id() != 0);
     const bool meant = hello->dialled() == 0 || hello->dialled() == to.value();
     seen.claimed = seen.claimed || (seen.mistake != Mistake::kNone && seen.ready && seen.empty && meant && hello->cell_id() != 0);
     if (Of(from).mistake != Mistake::kNone && hello->boot() == Of(from).boot) {
@@ -89,6 +98,7 @@ void MistakeChecker::Delivered(ReplicaId from, ReplicaId to, const Message& mess
 
 void MistakeChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view, const Effects& effects) {
   Seen& seen = Of(replica);
+  if (std::exchange(seen.hears_other_list, false)) seen.other_list_at = at;
   if (view.cell_id != 0 && seen.elected_late) {
     seen.elected_late = false;
     CheckOnlyCell(at, replica, view.cell_id);
@@ -190,6 +200,9 @@ void MistakeChecker::Founded(Time at, ReplicaId replica) {
   } else if (seen.met_cell) {
     reporter_->Report("operator.founding", at,
                       absl::StrCat("r", replica.value(), " founds a cell after it has seen an existing one"));
+  } else if (seen.other_list_at.has_value() && at - *seen.other_list_at < kOtherListHeeded) {
+    reporter_->Report("operator.founding", at,
+                      absl::StrCat("r", replica.value(), " founds a cell just after it has met a founder with other members"));
   } else if (at - seen.booted_at < founding_wait_) {
     reporter_->Report(
         "operator.founding/time", at,

@@ -13,6 +13,7 @@
 #define BRAMAH_SIM_CHECK_OPERATOR_MISTAKE_CHECKER_H_
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -89,6 +90,8 @@ class MistakeChecker {
     bool empty = true;     // Whether the log was empty before the present step.
     bool exposed = false;  // evidence has reached it
     bool met_cell = false;
+    bool hears_other_list = false;  // During this step, a founder with other members greets it.
+    std::optional<Time> other_list_at;  // When that happened last.
     std::set<ReplicaId> witnesses_greeted;  // A rejection by one of these replicas is evidence, whatever it says.
   };
 
