@@ -107,7 +107,10 @@ void World::RunBatch(Host& host, Batch& batch) {
   for (size_t i = 0; i < batch.ops.size(); ++i) {
     const FileOp& op = batch.ops[i];
     std::optional<DiskError> error = InjectedError(host, op, /*running=*/batch.busy);
-    if (!error) error = host.disk.Apply(op, &batch.reads);
+    if (!error) {
+      error = host.disk.Apply(op, &batch.reads);
+      if (error) Notify(&Observer::FileMissed, host.id, op);
+    }
     if (error) {
       batch.failed = true;
       batch.failed_op = static_cast<uint16_t>(i);

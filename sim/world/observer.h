@@ -70,6 +70,8 @@ class Observer {
   virtual void WritesDamaged(Time, ProcessId, bool /*lost*/, bool /*torn*/) {}
   // A write fails because the replica's own files fill its volume.
   virtual void VolumeFilled(Time, ProcessId) {}
+  // An operation fails, without any fault, because its file does not exist.
+  virtual void FileMissed(Time, ProcessId, const FileOp&) {}
   // A stored bit has flipped.
   virtual void DiskRotted(Time, ProcessId) {}
   // After Crashed: the halt is not one that a restart repairs, and the process stays down.

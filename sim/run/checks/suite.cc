@@ -296,6 +296,12 @@ void CheckerSuite::VolumeFilled(Time at, ProcessId process) {
   reporter_->Report("resource.disk", at, world_->NameOf(process) + " has filled its volume with its own files");
 }
 
+// No fault removes a file of a running replica. So the failures that cause.halt accepts as a cause are all injected.
+void CheckerSuite::FileMissed(Time at, ProcessId process, const FileOp& op) {
+  reporter_->Report("cause.halt", at,
+                    world_->NameOf(process) + " uses " + FileName(op.file) + ", which it has removed or never created");
+}
+
 void CheckerSuite::Restored(Time, const cell::Cell& from) {
   zookeeper_->Restored(from);
   replay_.Restored();

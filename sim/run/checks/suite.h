@@ -86,6 +86,7 @@ class CheckerSuite final : public Observer {
   void DiskLost(Time at, ProcessId process) override;
   void DiskRotted(Time at, ProcessId process) override;
   void VolumeFilled(Time at, ProcessId process) override;
+  void FileMissed(Time at, ProcessId process, const FileOp& op) override;
   void Restored(Time at, const cell::Cell& from) override;
 
   void Sent(Time at, MessageId id, ProcessId from, ProcessId to, MessageKind kind, size_t /*frame_bytes*/) override;

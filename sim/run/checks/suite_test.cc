@@ -21,5 +21,16 @@ TEST(CheckerSuiteTest, ReportsAVoteThatIsNotOnItsReplicasDiskInEitherCell) {
   }
 }
 
+TEST(CheckerSuiteTest, ReportsAnOperationOnAFileThatItsReplicaHasRemoved) {
+  const v1::Plan plan = ParsePlan("version: 1 duration_ns: 1000 replicas: 3").value();
+  const RunOptions options;
+  Nodes nodes(plan);
+  CheckerSuite suite(plan, options, nodes);
+  World world(plan, nullptr, &suite);
+  suite.Attach(world, nullptr);
+  suite.FileMissed(0, 0, {.kind = FileOp::kSyncData, .file = {FileKind::kSegment, 1}});
+  EXPECT_EQ(suite.reporter()->first().value_or(Violation()).checker, "cause.halt");
+}
+
 }  // namespace
 }  // namespace bramah::sim
