@@ -31,8 +31,9 @@ struct CauseSettings {
   Duration overload_credit_max = 0;  // Waits postpone an expiry by this much at most [L13].
   Duration heartbeat = 0;            // The time between two heartbeats of a leader.
 
-  // ---- Limits. Each of the three numbers is 0 unless the plan lowers the product's default.
+  // ---- Limits. Each of the four numbers is 0 unless the plan lowers the product's default.
   cell::Limits limits = {};        // The cell's limits on sessions, handles and bytes.
+  uint64_t volume_bytes = 0;       // The size of each replica's volume.
   uint32_t clients_max = 0;        // The most clients that a replica admits.
   uint32_t proxy_clients_max = 0;  // The most clients that a proxy admits.
   uint64_t request_rate = 0;       // The requests per second of one principal, beyond which they are delayed.

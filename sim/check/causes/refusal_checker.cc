@@ -20,10 +20,21 @@ bool ReachesApplication(v1::Code code) {
          code != v1::SESSION_CLOSING && code != v1::UNAVAILABLE;
 }
 
+// Each node counts with so many bytes beside its name and its contents [ST-19].
+constexpr uint64_t kBytesPerStoredNode = 128;
+
+uint64_t NodeBytesOf(const v1::Command& command) {
+  return kBytesPerStoredNode * static_cast<uint64_t>(1 + command.parts_size() + command.otherwise_size());
+}
+
 }  // namespace
 
 RefusalChecker::RefusalChecker(const CauseSettings& settings, ClientRequests* requests, Reporter* reporter)
-    : limits_(settings.limits), requests_(requests), reporter_(reporter), leaders_(settings.replicas + 1) {}
+    : limits_(settings.limits),
+      volume_bytes_(settings.volume_bytes),
+      requests_(requests),
+      reporter_(reporter),
+      leaders_(settings.replicas + 1) {}
 
 void RefusalChecker::CollectCauses(const cell::Cell& cell, SessionId session) {
   for (uint32_t client = 1; client <= requests_->size(); ++client) {
@@ -63,8 +74,7 @@ void RefusalChecker::AfterReplicaStep(const ProcessStep& step) {
     if (ReachesApplication(reply.code())) CollectCauses(*view.cell, SessionId());
   });
   if (view.role != replica::Role::kLeader) return;
-  const bool has_small_volume = limits_.bytes_max < cell::Limits().bytes_max;
-  if (has_small_volume) CollectForVolume(step);
+  if (volume_bytes_ != 0) CollectForVolume(step);
   if (reconfigured) leader.configuration = *view.configuration;
   leader.configured_at = view.configured_at;
 }
@@ -85,23 +95,37 @@ void RefusalChecker::FollowLeader(const ProcessStep& step) {
 void RefusalChecker::CollectForVolume(const ProcessStep& step) {
   std::map<CommandId, uint64_t>& unanswered = leaders_[step.number].unanswered;
   const auto* const request = Unwrapped(step.received.message).As<v1::Request>();
-  if (request != nullptr && !request->command().contents().empty() && Epoch(request->epoch()) >= step.server->epoch) {
+  if (request != nullptr && request->command().seq() != 0 && Epoch(request->epoch()) >= step.server->epoch) {
     const v1::Command& write = request->command();
-    unanswered[{write.session(), write.seq()}] = write.contents().size();
+    unanswered[{write.session(), write.seq()}] = write.ByteSizeLong() + NodeBytesOf(write);
   }
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
     const v1::Code code = reply.outcome().code();
+    if (code != v1::WRONG_EPOCH) unanswered.erase({reply.session(), reply.outcome().seq()});
     const uint32_t refused_client = code == v1::CELL_FULL ? requests_->ClientOf(SessionId(reply.session())) : 0;
     if (refused_client != 0) {
+      uint64_t in_flight = 0;
+      for (const auto& [command, bytes] : unanswered) in_flight += bytes;
       cell::Limits reduced = limits_;
-      for (const auto& [command, bytes] : unanswered) reduced.bytes_max -= std::min(reduced.bytes_max, bytes);
       ClientRecord& record = requests_->Of(refused_client);
       for (auto& [id, call] : record.calls) {
+        reduced.bytes_max = BytesAllowedByVolume(*step.server->cell, call.command, in_flight);
         call.causes.Add(RefusalsInState(*step.server->cell, reduced, record.session, record.principal, call.command));
       }
     }
-    if (code != v1::WRONG_EPOCH) unanswered.erase({reply.session(), reply.outcome().seq()});
   });
+}
+
+// The state may take a quarter of the volume, and 1/128 more for the empty file of a lock [ST-19]. The checker does not see the
+// writes of ZooKeeper's clients that are in flight, which take up to 1/64 [ST-20].
+uint64_t RefusalChecker::BytesAllowedByVolume(const cell::Cell& cell, const v1::Command& command, uint64_t in_flight) const {
+  const bool for_lock = command.kind() == v1::OPEN && command.contents().empty();
+  const uint64_t allowed = volume_bytes_ / 64 * 16 + (for_lock ? volume_bytes_ / 64 / 2 : 0);
+  uint64_t others = in_flight + NodeBytesOf(command) + kBytesPerStoredNode * cell.node_count();
+  if (const zk::Store* const store = cell.zookeeper()) {
+    others += store->tree().bytes() + kBytesPerStoredNode * store->tree().nodes().size() + volume_bytes_ / 64;
+  }
+  return allowed - std::min(allowed, others);
 }
 
 void RefusalChecker::CollectForMembers(const ProcessStep& step, const v1::Configuration& configuration, SessionId session) {

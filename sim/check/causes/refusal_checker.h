@@ -62,13 +62,15 @@ class RefusalChecker {
     std::map<uint32_t, Time> heard = {};            // When the leader last heard from each member.
     v1::Configuration configuration = {};           // The leader's configuration before the present step.
     LogIndex configured_at = {};                    // The entry that holds that configuration.
-    std::map<CommandId, uint64_t> unanswered = {};  // The size of the contents of each write that the leader has not answered.
+    std::map<CommandId, uint64_t> unanswered = {};  // What each write that the leader has not answered may add to the state.
   };
 
   // Records which members a leader hears from.
   void FollowLeader(const ProcessStep& step);
   // Follows a leader's writes in flight, and collects the causes that they give for CELL_FULL.
   void CollectForVolume(const ProcessStep& step);
+  // Returns the limit that the volume sets to the names and contents of `cell`, for this command.
+  uint64_t BytesAllowedByVolume(const cell::Cell& cell, const v1::Command& command, uint64_t in_flight) const;
   // Collects causes for the session's calls of CHANGE_MEMBERS and HAND_OVER, from what the leader knows of these members.
   void CollectForMembers(const ProcessStep& step, const v1::Configuration& configuration, SessionId session);
   // Returns whether a handle that `open` has just made lacks a right that it should have.
@@ -80,6 +82,7 @@ class RefusalChecker {
   bool HasCause(const ClientRecord& record, const OpenCall& call, v1::Code code, const cell::Cell* cell) const;
 
   cell::Limits limits_;  // The cell's limits.
+  uint64_t volume_bytes_;  // 0: volumes have no size.
   ClientRequests* requests_;
   Reporter* reporter_;
   std::set<std::string> sequencers_;  // The sequencers that applications have been given.

@@ -55,7 +55,7 @@ TEST_F(RefusalCheckerTest, OnlyAWriteOfThePresentEpochFillsASmallVolume) {
   server_.configuration = &configuration;
   server_.role = replica::Role::kLeader;
   server_.epoch = Epoch(2);
-  settings_.limits.bytes_max = 1'000;
+  settings_.volume_bytes = 8'192;
   const auto refuse = [this](uint64_t seq, v1::Code code) {
     v1::Reply& reply = out().Send<v1::Reply>(ConnId(2));
     reply.set_session(session_);
@@ -73,6 +73,31 @@ TEST_F(RefusalCheckerTest, OnlyAWriteOfThePresentEpochFillsASmallVolume) {
     const CallId call = Ask(cell::Set(session_, 3, 1, "a longer text"));
     refuse(3, v1::CELL_FULL);
     EXPECT_EQ(Accepted(call), epoch == 2 ? "CELL_FULL" : "");
+  }
+}
+
+// The volume's quarter is 64,000 bytes, and locks may take 2,000 more.
+TEST_F(RefusalCheckerTest, AVolumeIsFullOnlyAtAQuarterAndLaterForALock) {
+  const v1::Configuration configuration;
+  server_.configuration = &configuration;
+  server_.role = replica::Role::kLeader;
+  settings_.volume_bytes = 256'000;
+  checker_ = RefusalChecker(settings_, &requests_, &reporter_);
+  uint64_t seq = 0;
+  const auto is_refusal_accepted = [&](const std::string& contents) {
+    const CallId call = Ask(cell::OpenPath(session_, 100, 100, "/new", cell::kFile, contents));
+    v1::Reply& reply = out().Send<v1::Reply>(ConnId(2));
+    reply.set_session(session_);
+    reply.mutable_outcome()->set_code(v1::CELL_FULL);
+    checker_.AfterReplicaStep(OfReplica(0));
+    return Accepted(call).find("CELL_FULL") != std::string::npos;
+  };
+  for (const auto& [bytes, of_file, of_lock] : {std::tuple(60'000, false, false), {4'000, true, false}, {2'000, true, true}}) {
+    seq += 10;
+    ASSERT_EQ(cell_.Do(cell::OpenPath(session_, seq, seq, "/f" + std::to_string(seq), cell::kFile, std::string(bytes, 'x'))),
+              v1::OK);
+    EXPECT_EQ(is_refusal_accepted("contents"), of_file) << bytes;
+    EXPECT_EQ(is_refusal_accepted(""), of_lock) << bytes;
   }
 }
 

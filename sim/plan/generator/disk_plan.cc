@@ -54,7 +54,7 @@ void AddSteadyWork(const SteadyWork& work, Time from, Dice& dice, v1::Plan& plan
     operation.set_at_ns(at);
     operation.set_path(absl::StrCat(work.prefix, i % work.paths));
     operation.set_bytes(work.bytes);
-    operation.set_at_path(true);
+    operation.set_at_path(work.kind != v1::Operation::TRY_LOCK);
   }
 }
 
@@ -73,6 +73,13 @@ void OutgrowVolume(Dice& dice, v1::Plan& plan) {
   const SteadyWork writes{.kind = v1::Operation::SET, .prefix = "/grown", .count = files, .paths = files, .bytes = kGrowthBytes};
   const SteadyWork removals{.kind = v1::Operation::REMOVE, .prefix = "/grown", .count = files, .paths = files, .bytes = 0};
   AddSteadyWork(writes, from, dice, plan);
+  // Ever smaller files take the rest of the room. A new lock must still be granted.
+  Time at = from + files * kSteadyWorkInterval;
+  for (uint32_t bytes = kGrowthBytes / 2; bytes >= 32; bytes /= 2, at += kSteadyWorkInterval) {
+    const std::string prefix = absl::StrCat("/rest", bytes, "-");
+    AddSteadyWork({.kind = v1::Operation::SET, .prefix = prefix.c_str(), .count = 1, .paths = 1, .bytes = bytes}, at, dice, plan);
+  }
+  AddSteadyWork({.kind = v1::Operation::TRY_LOCK, .prefix = "/spare", .count = 3, .paths = 3, .bytes = 0}, at, dice, plan);
   AddSteadyWork(removals, from + 3 * kSecond, dice, plan);
   plan.mutable_knobs()->set_snapshot_chunk_bytes(64 << 10);
 }

@@ -60,11 +60,7 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   settings.heartbeat = timing.heartbeat;
   const replica::ServerConfig server = MakeServerConfig(plan, ReplicaId(1));
   settings.limits = server.limits;
-  // The master limits the state to a quarter of its volume. The checkers allow a refusal from a sixth on, because the master also
-  // counts znodes, the fields of each node, and the writes in flight.
-  if (plan.disk().volume_bytes() != 0) {
-    settings.limits.bytes_max = std::min(server.limits.bytes_max, plan.disk().volume_bytes() / 6);
-  }
+  settings.volume_bytes = plan.disk().volume_bytes();
   settings.clients_max = limits.clients_max;
   settings.proxy_clients_max = limits.proxy_clients_max;
   settings.request_rate = limits.request_rate;
