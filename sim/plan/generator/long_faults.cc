@@ -225,7 +225,8 @@ void SendImpostors(const Settings& settings, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kImpostors, 1);
   for (Time at = kSecond + dice.In(0, settings.network.impostor_every); at < plan.duration_ns();
        at += dice.In(settings.network.impostor_every / 2, settings.network.impostor_every * 3 / 2)) {
-    const bool client = dice.Hit(500'000) && plan.clients() > 0;
+    // Pods share a certificate, so the manual has to trust each of them not to pass for another.
+    const bool client = (dice.Hit(500'000) || plan.pods()) && plan.clients() > 0;
     const bool as_client = client && dice.Hit(700'000);
     const std::string liar = client ? absl::StrCat("c", dice.In(1, plan.clients())) : Replica(plan, dice);
     const std::string claim = as_client ? absl::StrCat("c", dice.In(1, plan.clients())) : Replica(plan, dice);

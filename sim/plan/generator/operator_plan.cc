@@ -27,6 +27,7 @@ enum OperatorDraw : uint64_t {
   kLargeReadTimes,
   kListenDraw,
   kCopyTimes,
+  kPodOrderTimes,
 };
 
 // A mistake is drawn more often than the rest: it has more variants.
@@ -271,12 +272,31 @@ void AddLostVolumes(Author& author, v1::Plan& plan) {
   }
 }
 
-// Only a watcher changes the members, and replicas that share a certificate could pass for each other.
+// Beside the watcher, an operator removes the members of random pods, and adds or substitutes the spares that wait in them.
+void ChangeMembersOfPods(v1::Plan& plan) {
+  Author author(plan, kPodOrderTimes);
+  Dice& dice = author.dice();
+  if (!dice.Hit(400'000)) return;
+  const uint32_t pods = FoundersOf(plan);
+  for (int64_t left = dice.In(4, 16); left > 0; --left) {
+    const auto pod = static_cast<uint32_t>(dice.In(1, pods));
+    const uint32_t id = pod + pods * static_cast<uint32_t>(dice.In(0, 1));
+    const int64_t kind = dice.In(0, 3);
+    if (id + pods >= plan.replicas()) continue;
+    v1::Operation& order = author.Order(v1::Operation::CHANGE_MEMBERS, author.During(10, 95));
+    if (kind <= 1) order.set_leaves(id);
+    if (kind == 0) continue;
+    order.set_joins(id + pods);
+    order.set_in_pod(pod);
+  }
+}
+
+// Pods get no newcomers, so ChangeMembersOfPods takes the place of AddMemberChanges.
 void UsePods(Settings& settings, v1::Plan& plan) {
   plan.set_pods(true);
   plan.set_seed_list(true);
   settings.admin.replaces = true;
-  settings.admin.members_change_every = settings.network.impostor_every = 0;
+  settings.admin.members_change_every = 0;
   settings.admin.newcomers = 0;
   settings.admin.spares = 1;
 }
@@ -294,7 +314,7 @@ void AddStory(const Settings& settings, v1::Plan& plan) {
     case Story::kRollBack:
     case Story::kEmpty: return AddLostDirectories(settings, author, plan);
     case Story::kWrongMembers: return AddWrongMembers(settings, author, plan);
-    case Story::kPods: return AddLostVolumes(author, plan);
+    case Story::kPods: ChangeMembersOfPods(plan); return AddLostVolumes(author, plan);
   }
 }
 
