@@ -6,7 +6,8 @@ cell: ""
 replicas: 3
 # Empty: localhost/bramah with the chart's appVersion, as `make image` names it.
 image: ""
-# The names of secrets.
+imagePullPolicy: ""
+# The secrets of global.imagePullSecrets are added to these.
 imagePullSecrets: []
 storage:
   size: 1Gi
@@ -28,12 +29,49 @@ zookeeperPort: 0
 # With false, replicas share a node if there are too few.
 separateNodes: false
 clusterDomain: cluster.local
-resources: {}
-nodeSelector: {}
-tolerations: []
-# Further options of `bramah server`, such as --lease=20s.
+# These are further options of `bramah server`, such as --lease=20s. Each replaces the chart's option of the same name.
 extraArgs: []
 # With true, the pods mount their volumes but run no replicas, as a restore needs.
 paused: false
 # The one revision of the release that is applied even if that may stop the cell.
 forceRevision: 0
+
+# A parent chart can name this value in the condition of its dependency.
+enabled: true
+# This replaces the release's name in the names of all objects. It cannot change later.
+fullnameOverride: ""
+commonLabels: {}
+commonAnnotations: {}
+service: {labels: {}, annotations: {}}
+
+# The remaining values apply to the replicas and to the watcher.
+podLabels: {}
+podAnnotations: {}
+resources: {}
+# Unless this is empty, the watcher has it in place of resources.
+watcherResources: {}
+nodeSelector: {}
+tolerations: []
+affinity: {}
+# A constraint without a labelSelector counts the pods of the same kind.
+topologySpreadConstraints: []
+priorityClassName: ""
+runtimeClassName: ""
+schedulerName: ""
+# Each field replaces that of templates/_pods.tpl, and null removes it. With `enabled: false`, the context is empty.
+podSecurityContext: {}
+containerSecurityContext: {}
+serviceAccount: {create: false, name: "", annotations: {}}
+automountServiceAccountToken: false
+terminationGracePeriodSeconds: 30
+# Fields such as periodSeconds replace those of the chart's probes.
+livenessProbe: {}
+readinessProbe: {}
+dnsConfig: {}
+hostAliases: []
+extraEnvVars: []
+extraEnvFrom: []
+extraVolumes: []
+extraVolumeMounts: []
+initContainers: []
+sidecars: []

@@ -1,18 +1,77 @@
-{{- include "bramah.check" . }}
-{{- include "bramah.checkUpgrade" . }}
-{{- $labels := include "bramah.labels" (list . "replica") }}
+{{- define "bramah.serverOptions" }}
 {{- $members := list }}
 {{- range $i, $endpoint := splitList "," (include "bramah.endpoints" .) }}
 {{- $members = append $members (printf "%d=%s" (add1 $i) $endpoint) }}
 {{- end }}
+- server
+- {{ print "--cell=" (.Values.cell | default .Release.Name) | quote }}
+- --id=$(INDEX)
+- --members={{ join "," $members }}
+- {{ print "--operators=" (join "," (compact .Values.operators)) | quote }}
+- --found-with=all
+- --rejoin
+- --dir=/data/replica
+- --election-min=1s
+- --listen=0.0.0.0:7000
+- --metrics=0.0.0.0:9700
+# With --tls, this opens only the port of the probes and metrics.
+- --plaintext
+{{- if .Values.tls }}
+- --tls=/tls
+{{- end }}
+{{- with int .Values.zookeeperPort }}
+- --zookeeper=0.0.0.0:{{ . }}
+{{- end }}
+{{- end }}
+
+{{- define "bramah.replica" }}
+ports: [{name: cell, containerPort: 7000}, {name: metrics, containerPort: 9700}]
+env: [{name: INDEX, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}]
+volumeMounts:
+  - {name: data, mountPath: /data}
+{{- if .Values.tls }}
+  - {name: tls, mountPath: /tls, readOnly: true}
+volumes: [{name: tls, secret: {secretName: {{ quote .Values.replicaSecret }}, defaultMode: 0400}}]
+{{- end }}
+{{- if .Values.paused }}
+# The image has no sleep(1). This command waits for a script on its input, which never comes.
+args: [batch]
+stdin: true
+{{- else }}
+livenessProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 18}
+args: {{- include "bramah.options" (list . (include "bramah.serverOptions" . | fromYamlArray)) | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{- /* The rule that keeps replicas apart is added to the user's rules. */}}
+{{- define "bramah.replicaAffinity" }}
+{{- $selector := include "bramah.selector" (list . "replica") | fromJson }}
+{{- $rule := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $selector) }}
+{{- $kind := "requiredDuringSchedulingIgnoredDuringExecution" }}
+{{- if not .Values.separateNodes }}
+{{- $rule = dict "weight" 100 "podAffinityTerm" $rule }}
+{{- $kind = "preferredDuringSchedulingIgnoredDuringExecution" }}
+{{- end }}
+{{- $affinity := .Values.affinity | default dict | deepCopy }}
+{{- $apart := $affinity.podAntiAffinity | default dict }}
+{{- $_ := set $apart $kind (append (get $apart $kind | default list) $rule) }}
+{{- set $affinity "podAntiAffinity" $apart | toJson }}
+{{- end }}
+
+{{- include "bramah.check" . }}
+{{- include "bramah.checkClaims" . }}
+{{- include "bramah.checkUpgrade" . }}
+{{- $name := include "bramah.name" . }}
+{{- $object := dict "root" . "component" "replica" "name" $name }}
+{{- $selector := include "bramah.selector" (list . "replica") }}
 apiVersion: v1
 kind: Service
-metadata: {name: {{ .Release.Name | quote }}, labels: {{ $labels }}}
+metadata: {{ include "bramah.metadata" (merge dict (.Values.service | default dict) $object) }}
 spec:
   clusterIP: None
   # Replicas become ready only after they have reached each other.
   publishNotReadyAddresses: true
-  selector: {{ $labels }}
+  selector: {{ $selector }}
   ports:
     - {name: cell, port: 7000}
     - {name: metrics, port: 9700}
@@ -22,18 +81,18 @@ spec:
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata: {name: {{ .Release.Name | quote }}, labels: {{ $labels }}}
-spec: {maxUnavailable: 1, selector: {matchLabels: {{ $labels }}}}
+metadata: {{ include "bramah.metadata" $object }}
+spec: {maxUnavailable: 1, selector: {matchLabels: {{ $selector }}}}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {name: {{ .Release.Name | quote }}, labels: {{ $labels }}}
+metadata: {{ include "bramah.metadata" $object }}
 spec:
-  serviceName: {{ .Release.Name | quote }}
+  serviceName: {{ quote $name }}
   replicas: {{ .Values.replicas }}
   ordinals: {start: 1}
   podManagementPolicy: Parallel
-  selector: {matchLabels: {{ $labels }}}
+  selector: {matchLabels: {{ $selector }}}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
@@ -43,58 +102,5 @@ spec:
         storageClassName: {{ quote . }}
         {{- end }}
   template:
-    metadata: {labels: {{ $labels }}}
-    spec:
-      {{- include "bramah.pod" . | nindent 6 }}
-      {{- $apart := printf "{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: %s}}" $labels }}
-      affinity:
-        podAntiAffinity:
-          {{- if .Values.separateNodes }}
-          requiredDuringSchedulingIgnoredDuringExecution: [{{ $apart }}]
-          {{- else }}
-          preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, podAffinityTerm: {{ $apart }}}]
-          {{- end }}
-      {{- if .Values.tls }}
-      volumes: [{name: tls, secret: {secretName: {{ quote .Values.replicaSecret }}, defaultMode: 0400}}]
-      {{- end }}
-      containers:
-        - name: replica
-          {{- include "bramah.container" . | nindent 10 }}
-          resources: {{ toJson .Values.resources }}
-          ports: [{name: cell, containerPort: 7000}, {name: metrics, containerPort: 9700}]
-          env: [{name: INDEX, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}]
-          volumeMounts:
-            - {name: data, mountPath: /data}
-            {{- if .Values.tls }}
-            - {name: tls, mountPath: /tls, readOnly: true}
-            {{- end }}
-          {{- if .Values.paused }}
-          # The image has no sleep(1). This command waits for a script on its input, which never comes.
-          args: [batch]
-          stdin: true
-          {{- else }}
-          livenessProbe: {httpGet: {path: /livez, port: metrics}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 18}
-          args:
-            - server
-            - {{ print "--cell=" (.Values.cell | default .Release.Name) | quote }}
-            - --id=$(INDEX)
-            - --members={{ join "," $members }}
-            - {{ print "--operators=" (join "," (compact .Values.operators)) | quote }}
-            - --found-with=all
-            - --rejoin
-            - --dir=/data/replica
-            - --election-min=1s
-            - --listen=0.0.0.0:7000
-            - --metrics=0.0.0.0:9700
-            # With --tls, this opens only the port of the probes and metrics.
-            - --plaintext
-            {{- if .Values.tls }}
-            - --tls=/tls
-            {{- end }}
-            {{- with int .Values.zookeeperPort }}
-            - --zookeeper=0.0.0.0:{{ . }}
-            {{- end }}
-            {{- range .Values.extraArgs }}
-            - {{ quote . }}
-            {{- end }}
-          {{- end }}
+    {{- include "bramah.podTemplate" (dict "root" . "component" "replica" "own" (include "bramah.replica" . | fromYaml)
+      "affinity" (include "bramah.replicaAffinity" . | fromJson) "resources" .Values.resources) | nindent 4 }}
