@@ -69,7 +69,7 @@ std::optional<net_real::Failure> FindMixture(const std::vector<net_real::Replica
 
 CellStatus AskCell(const std::vector<std::string>& endpoints, Duration timeout, std::shared_ptr<net_real::TlsDirectory> tls,
                    const std::string& principal) {
-  return Summarize(net_real::AskStatus(endpoints, timeout, std::move(tls), principal));
+  return Summarize(net_real::OnePerReplica(net_real::AskStatus(endpoints, timeout, std::move(tls), principal)));
 }
 
 }  // namespace bramah::cli

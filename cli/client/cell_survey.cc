@@ -40,6 +40,7 @@ class Surveyor {
  public:
   Surveyor(const std::vector<std::string>& endpoints, const AskReplicas& ask) : ask_(ask), rows_(ask(endpoints)) {
     for (const ReplicaStatus& row : rows_) results_.emplace(row.endpoint, row);
+    rows_ = net_real::OnePerReplica(std::move(rows_));
   }
 
   CellSurvey Run() {
@@ -81,8 +82,10 @@ class Surveyor {
     return found == rows_.end() ? nullptr : &*found;
   }
 
-  // Whether the replica that responded is member `id` of this cell.
+  // Whether a replica that responded is member `id` of this cell.
   bool IsMember(const ReplicaStatus& result, uint32_t id) const {
+    const auto is_it = [&](const ReplicaStatus& one) { return IsMember(one, id); };
+    if (!result.replicas.empty()) return std::ranges::any_of(result.replicas, is_it);
     std::vector<ReplicaStatus> all = rows_;
     all.push_back(result);
     return result.reachable && result.reply.member() == id && !FindMixture(all).has_value();
@@ -102,7 +105,9 @@ class Surveyor {
     for (const ReplicaStatus& result : ask_(endpoints)) {
       const uint32_t id = wanted.at(result.endpoint);
       results_.emplace(result.endpoint, result);
-      if (RowOf(id) == nullptr && IsMember(result, id)) rows_.push_back(result);
+      for (const ReplicaStatus& replica : net_real::OnePerReplica({result})) {
+        if (RowOf(id) == nullptr && IsMember(replica, id)) rows_.push_back(replica);
+      }
     }
   }
 

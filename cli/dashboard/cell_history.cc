@@ -94,6 +94,7 @@ void CellHistory::AddEvents(const net_real::ReplicaStatus& status, Replica& repl
   const bool restarted = std::exchange(replica.process_id, status.process_id) != status.process_id;
   if (restarted && std::exchange(replica.next_event, 1) != 1) return;  // the request had a number of the former process
   for (const v1::RecentEvent& event : status.reply.events()) {
+    if (event.number() < replica.next_event) continue;  // The replicas of one name all get the same request.
     events_.insert({wall_ - absl::Nanoseconds(event.age_ns()), {NameOfReplica(status.endpoint), Escaped(event.text())}});
     replica.next_event = event.number() + 1;
   }

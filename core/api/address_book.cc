@@ -19,6 +19,11 @@ void AddressBook::Resolved(const std::string& name, const std::vector<std::strin
   entry.other_since = kNever;
 }
 
+std::vector<std::string> AddressBook::Latest(const std::string& name) const {
+  const auto found = names_.find(name);
+  return found == names_.end() ? std::vector<std::string>() : found->second.answer;
+}
+
 std::vector<std::string> AddressBook::Choose(const std::string& name) {
   const auto found = names_.find(name);
   if (found == names_.end()) return {};

@@ -26,6 +26,8 @@ class AddressBook {
   // Returns what one dial tries in turn: the latest answer, beginning with each of its addresses by turns. If that lacks the
   // address that was reached, every second dial tries this address first, and the others do not try it at all.
   std::vector<std::string> Choose(const std::string& name);
+  // Returns the latest answer that was not empty.
+  std::vector<std::string> Latest(const std::string& name) const;
   // The server `peer` has greeted from `address`.
   void Reached(Time now, const std::string& name, const std::string& address, const v1::Hello& peer);
 

@@ -108,6 +108,11 @@ std::vector<asio::ip::address> Lookup::Choose(const std::string& host) {
   return chosen;
 }
 
+std::vector<std::string> Lookup::Latest(const std::string& host) {
+  const std::lock_guard lock(Desk::Get().mutex);
+  return Desk::Get().book.Latest(host);
+}
+
 void Lookup::Reached(const std::string& host, const asio::ip::address& address, const v1::Hello& peer) {
   const std::lock_guard lock(Desk::Get().mutex);
   Desk::Get().book.Reached(Now(), host, address.to_string(), peer);

@@ -30,6 +30,7 @@ class Lookup {
   // These use the process's one AddressBook, which gets every answer of the resolver, also a late one. Any thread may call them.
   static Duration Patience(const std::string& host);
   static std::vector<asio::ip::address> Choose(const std::string& host);
+  static std::vector<std::string> Latest(const std::string& host);
   static void Reached(const std::string& host, const asio::ip::address& address, const v1::Hello& peer);
 
  private:
