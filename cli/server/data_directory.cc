@@ -4,9 +4,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
+#include <map>
 #include <system_error>
+#include <utility>
 
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
 #include "core/api/files.h"
 #include "core/storage/format.h"
 #include "net_real/base/input.h"
@@ -18,6 +23,18 @@ net_real::Failure CannotRename(const std::string& path, const std::string& why) 
   return {net_real::kExitDirectory, "bad_directory", "--rejoin cannot rename data directory " + path + ": " + why,
           "pass a --dir below the mount point, in a directory that this user may write"};
 }
+
+// Returns as many as can be read.
+std::vector<std::filesystem::path> EntriesOf(const std::filesystem::path& directory) {
+  std::vector<std::filesystem::path> entries;
+  std::error_code error;
+  for (std::filesystem::directory_iterator next(directory, error), end; !error && next != end; next.increment(error)) {
+    entries.push_back(next->path());
+  }
+  return entries;
+}
+
+bool IsReplicaFile(const std::filesystem::path& file) { return ParseFileName(file.filename().string()).has_value(); }
 
 }  // namespace
 
@@ -49,13 +66,35 @@ std::optional<net_real::Failure> SetAside(const std::string& path, uint32_t id, 
   for (int number = 2; std::filesystem::exists(former, error); ++number) former = base + "." + std::to_string(number);
   std::filesystem::rename(path, former, error);
   if (error) return CannotRename(path, error.message());
-  if (has_log) return std::nullopt;
-  // An operator's own files stay. Whatever cannot be removed costs only space.
-  for (const auto& file : std::filesystem::directory_iterator(former, error)) {
-    if (ParseFileName(file.path().filename().string()).has_value()) std::filesystem::remove(file.path(), error);
-  }
-  std::filesystem::remove(former, error);
+  if (!has_log) RemoveReplicaFiles(former);
   return std::nullopt;
+}
+
+std::vector<std::string> FormerDirectories(const std::string& path) {
+  const std::string prefix = path + ".former-";
+  std::map<std::pair<uint32_t, uint32_t>, std::string> found;  // by id and further number
+  for (const std::filesystem::path& entry : EntriesOf(std::filesystem::path(path).parent_path())) {
+    std::error_code error;
+    if (!entry.string().starts_with(prefix) || std::filesystem::is_symlink(entry, error)) continue;
+    const std::pair<std::string, std::string> numbers =
+        absl::StrSplit(entry.string().substr(prefix.size()), absl::MaxSplits('.', 1));
+    std::pair<uint32_t, uint32_t> age;
+    const bool is_ours =
+        absl::SimpleAtoi(numbers.first, &age.first) && (numbers.second.empty() || absl::SimpleAtoi(numbers.second, &age.second));
+    if (is_ours && std::ranges::any_of(EntriesOf(entry), IsReplicaFile)) found.emplace(age, entry.string());
+  }
+  std::vector<std::string> directories;
+  directories.reserve(found.size());
+  for (const auto& [age, directory] : found) directories.push_back(directory);
+  return directories;
+}
+
+void RemoveReplicaFiles(const std::string& path) {
+  std::error_code ignored;
+  for (const std::filesystem::path& file : EntriesOf(path)) {
+    if (IsReplicaFile(file)) std::filesystem::remove(file, ignored);
+  }
+  std::filesystem::remove(path, ignored);
 }
 
 }  // namespace bramah::cli

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "net_real/base/failure.h"
 
@@ -19,6 +20,11 @@ std::optional<net_real::Failure> CheckRenamable(const std::string& path);
 // Renames the directory of replica `id` to PATH.former-ID, or with a further number if that exists. Unless it `has_log`, its
 // files are then removed. Exit 73.
 std::optional<net_real::Failure> SetAside(const std::string& path, uint32_t id, bool has_log);
+
+// Returns the directories that SetAside has kept beside `path` and that hold a replica's files, the oldest first.
+std::vector<std::string> FormerDirectories(const std::string& path);
+// Removes a replica's files from the directory, and then the directory if it is empty. Whatever cannot be removed stays.
+void RemoveReplicaFiles(const std::string& path);
 
 }  // namespace bramah::cli
 

@@ -1,17 +1,17 @@
 #include "cli/server/rejoiner.h"
 
+#include <algorithm>
 #include <chrono>
-#include <condition_variable>
 #include <filesystem>
-#include <mutex>
 #include <system_error>
 #include <thread>
 #include <utility>
 
 #include "bramah/internal/command_line/text.h"
 #include "cli/base/wildcard.h"
+#include "cli/server/asking.h"
 #include "cli/server/data_directory.h"
-#include "net_real/base/clock.h"
+#include "net_real/metrics/machine_metrics.h"
 
 namespace bramah::cli {
 namespace {
@@ -60,9 +60,15 @@ std::optional<net_real::Failure> Rejoiner::Prepare(net_real::ServerOptions& opti
   return tls_->Open(options.tls, {cell_, kAnyReplica.value(), options.certificate_grace});
 }
 
-std::optional<net_real::Failure> Rejoiner::Run(net_real::RealServer& server) {
-  const std::jthread asker([this, &server](const std::stop_token& stop) { Watch(stop, server); });
+std::optional<net_real::Failure> Rejoiner::Run(net_real::RealServer& server, DaemonLog& log) {
+  lacks_room_ = false;
+  const std::jthread asker = Every(kAskEvery, [&] { Look(server, log); });
   return server.Run();
+}
+
+void Rejoiner::Hear(const CoreEvent& event) {
+  if (event.kind == CoreEvent::kStorageWaits) lacks_room_ = true;
+  if (event.kind == CoreEvent::kStorageServes) lacks_room_ = false;
 }
 
 std::optional<net_real::Failure> Rejoiner::Overcome(net_real::Failure failure, uint32_t id) {
@@ -77,27 +83,42 @@ std::optional<net_real::Failure> Rejoiner::Overcome(net_real::Failure failure, u
   return std::nullopt;
 }
 
-void Rejoiner::Watch(const std::stop_token& stop, net_real::RealServer& server) {
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any pause;
-  while (!pause.wait_for(lock, stop, kAskEvery, [&stop] { return stop.stop_requested(); })) {
-    const std::optional<net_real::ReplicaMetrics> metrics = server.Measure(kSecond);
-    if (!metrics.has_value() || (metrics->has_master && metrics->status.standing() == v1::STANDING_MEMBER)) continue;
-    const std::optional<v1::StatusReply> master = FindMaster();
-    if (!master.has_value()) continue;
-    server.StopIf([this, master = *master](const v1::StatusReply& own) {
-      const std::optional<uint32_t> id = admin::PlanRejoin(slot_, own, master);
-      if (id.has_value()) next_ = {.from = own.member(), .to = *id, .has_log = own.last_index() != 0};
-      return id.has_value();
-    });
+void Rejoiner::Look(net_real::RealServer& server, DaemonLog& log) {
+  const std::optional<net_real::ReplicaMetrics> metrics = server.Measure(kSecond);
+  if (!metrics.has_value()) return;
+  if (lacks_room_) MakeRoom(metrics->status, log);
+  if (metrics->has_master && metrics->status.standing() == v1::STANDING_MEMBER) return;
+  const std::optional<v1::StatusReply> master = FindMaster();
+  if (!master.has_value()) return;
+  server.StopIf([this, master = *master](const v1::StatusReply& own) {
+    const std::optional<uint32_t> id = admin::PlanRejoin(slot_, own, master);
+    if (id.has_value()) next_ = {.from = own.member(), .to = *id, .has_log = own.last_index() != 0};
+    return id.has_value();
+  });
+}
+
+// Until the successor votes, the former directory may hold acknowledged writes that few others have.
+void Rejoiner::MakeRoom(const v1::StatusReply& own, DaemonLog& log) {
+  // No file takes a third of the volume, so with that much free the replica lacks descriptors or memory.
+  const net_real::DiskMetrics disk = net_real::MeasureDisk(directory_);
+  const std::vector<std::string> former = FormerDirectories(directory_);
+  if (former.empty() || disk.free_bytes >= disk.size_bytes / 3) return;
+  const auto is_own_vote = [&own](const v1::Member& member) {
+    return member.id() == own.member() && member.seat() == v1::SEAT_VOTER;
+  };
+  const bool votes = own.standing() == v1::STANDING_MEMBER && own.configuration_committed() &&
+                     std::ranges::any_of(own.configuration().members(), is_own_vote);
+  const std::string oldest = OneLine(former.front());
+  if (votes) RemoveReplicaFiles(former.front());
+  if (votes && FormerDirectories(directory_) != former) {
+    log.Write("deleted the replica's files in " + oldest + ", because its successor votes and needs the space");
+  } else if (std::exchange(named_, oldest) != oldest) {
+    log.Write("the replica lacks the space that " + oldest + " takes; if the cell has a master, delete that directory");
   }
 }
 
 std::vector<net_real::ReplicaStatus> Rejoiner::Ask(const std::vector<std::string>& endpoints) const {
-  if (tls_ != nullptr) tls_->Refresh(net_real::Now());
-  const bool encrypts = tls_ != nullptr && tls_->current().mode != net_real::TlsMode::kAccept;
-  std::vector<net_real::ReplicaStatus> answers = net_real::AskStatus(endpoints, kAnswerPatience, encrypts ? tls_ : nullptr);
+  std::vector<net_real::ReplicaStatus> answers = net_real::OnePerReplica(AskAsReplica(endpoints, kAnswerPatience, tls_));
   std::erase_if(answers, [this](const net_real::ReplicaStatus& answer) { return !answer.reachable || answer.cell != cell_; });
   return answers;
 }

@@ -3,13 +3,14 @@
 #ifndef BRAMAH_CLI_SERVER_REJOINER_H_
 #define BRAMAH_CLI_SERVER_REJOINER_H_
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <stop_token>
 #include <string>
 #include <vector>
 
+#include "cli/daemon/daemon_log.h"
 #include "core/admin/rejoin.h"
 #include "net_real/query/status.h"
 #include "net_real/server.h"
@@ -26,8 +27,10 @@ class Rejoiner {
 
   // Gives `options` the id of the directory. Fails if the directory or the certificate would not allow another id.
   std::optional<net_real::Failure> Prepare(net_real::ServerOptions& options);
-  // Runs the replica until it stops, or until it is due for a restart.
-  std::optional<net_real::Failure> Run(net_real::RealServer& server);
+  // Runs the replica until it stops, or until it is due for a restart. Meanwhile former directories give way to it.
+  std::optional<net_real::Failure> Run(net_real::RealServer& server, DaemonLog& log);
+  // Call this with each event of the replica.
+  void Hear(const CoreEvent& event);
   // The replica `id` has ended with `failure`. Returns nothing if it is due for a restart on a new directory.
   std::optional<net_real::Failure> Overcome(net_real::Failure failure, uint32_t id);
   bool due() const { return next_.has_value(); }
@@ -46,7 +49,9 @@ class Rejoiner {
     std::string cause = "the cell has no place for this directory";
   };
 
-  void Watch(const std::stop_token& stop, net_real::RealServer& server);
+  void Look(net_real::RealServer& server, DaemonLog& log);
+  // The replica lacks room. Deletes the oldest former directory if the replica votes, and else names it in the log.
+  void MakeRoom(const v1::StatusReply& own, DaemonLog& log);
   std::vector<net_real::ReplicaStatus> Ask(const std::vector<std::string>& endpoints) const;
   std::optional<v1::StatusReply> FindMaster() const;
 
@@ -55,6 +60,8 @@ class Rejoiner {
   std::vector<std::string> others_;  // the endpoints of the other slots
   std::string directory_;
   std::shared_ptr<net_real::TlsDirectory> tls_;  // for the asking thread; null: there is no certificate
+  std::atomic<bool> lacks_room_ = false;         // also while the replica starts, when it has no status
+  std::string named_;                            // of the asking thread: the former directory that the log named last
   std::optional<Change> next_;                   // of the replica's thread
 };
 

@@ -107,6 +107,7 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
   options.on_events_wanted = [&recent](uint64_t from, v1::StatusReply& status) { recent.Report(net_real::Now(), from, status); };
   options.on_event = [&](const CoreEvent& event) {
     events.Add(event);
+    if (rejoiner != nullptr) rejoiner->Hear(event);
     if (event.kind == CoreEvent::kRecovered) TellReady();  // it has begun to listen just before
     if (event.kind != CoreEvent::kRecovered || event.index || !options.members.empty()) return;
     if (rejoiner != nullptr) log.Write(rejoiner->Invitation(options.id));
@@ -146,7 +147,7 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
     log.Write("warning: no ACL restricts the principal " + OneLine(options.superuser) +
               "; restart without --superuser when done");
   }
-  if (auto failure = rejoiner != nullptr ? rejoiner->Run(server) : server.Run()) return failure;
+  if (auto failure = rejoiner != nullptr ? rejoiner->Run(server, log) : server.Run()) return failure;
   if (rejoiner == nullptr || !rejoiner->due()) log.Write("stopped");
   return std::nullopt;
 }

@@ -1,6 +1,8 @@
 // Replicas that share one command line, as the pods of a StatefulSet do, and lose their directories.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sched.h>
+#include <sys/mount.h>
 
 #include <csignal>
 #include <filesystem>
@@ -8,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "cli/testing/test_servers.h"
@@ -15,6 +18,24 @@
 
 namespace bramah::cli {
 namespace {
+
+// A file system in memory, which only this process and its children see.
+class SmallVolume {
+ public:
+  SmallVolume(std::string path, uint64_t bytes) : path_(std::move(path)) {
+    std::filesystem::create_directory(path_);
+    mounted_ = unshare(CLONE_NEWNS) == 0 && mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
+               mount("none", path_.c_str(), "tmpfs", 0, ("mode=700,size=" + std::to_string(bytes)).c_str()) == 0;
+  }
+  SmallVolume(const SmallVolume&) = delete;
+  ~SmallVolume() { umount2(path_.c_str(), MNT_DETACH); }
+
+  bool mounted() const { return mounted_; }
+
+ private:
+  std::string path_;
+  bool mounted_ = false;
+};
 
 class RejoiningTest : public ServersTest {
  protected:
@@ -86,6 +107,38 @@ TEST_F(RejoiningTest, ARemovedReplicaKeepsItsLogBesideItsNewDirectory) {
   ASSERT_TRUE(Logs(3, "bramah members add 19=" + at_[3])) << pods_[3]->err();
   EXPECT_THAT(Must({"log", "inspect", In("3.former-3"), "--last", "100"}), testing::HasSubstr("/f"));
   Must({"members", "add", "19=" + at_[3]});
+}
+
+TEST_F(RejoiningTest, AFormerDirectoryGivesWayOnlyToASuccessorThatVotesAndLacksSpace) {
+  constexpr uint64_t kVolumeBytes = 32 << 20;
+  const SmallVolume volume(In("volume"), kVolumeBytes);
+  if (!volume.mounted()) GTEST_SKIP() << "run the test as root";
+  const auto fill = [](const std::string& file) { std::ofstream(file) << std::string(kVolumeBytes, 'x'); };
+  const auto write = [this] {
+    for (int i = 0; i < 30; ++i) Must({"put", "/ls/demo/large", std::string(100'000, 'x')});
+  };
+  for (const int pod : {1, 2}) StartPod(pod);
+  pods_[3] = &StartServer("demo", 3, {"--members", members_, "--rejoin", "--tls", In("any"), "--dir", In("volume/3")});
+  write();
+  Must({"members", "remove", "3"});
+  ASSERT_TRUE(Logs(3, "is waiting as a spare")) << pods_[3]->err();
+
+  const std::string former = In("volume/3.former-3");
+  const std::string identity = former + "/" + FileName({FileKind::kIdentity, 0});
+  fill(In("volume/ballast"));
+  const auto adding = StartBramah({"members", "add", "19=" + at_[3], "--timeout=60s"}, environment_);
+  ASSERT_TRUE(Logs(3, "3.former-3 takes; if the cell has a master, delete that directory")) << pods_[3]->err();
+  std::filesystem::remove(In("volume/ballast"));
+  ASSERT_EQ(adding->Wait().code, 0) << adding->err();
+  EXPECT_TRUE(std::filesystem::exists(identity));
+
+  std::ofstream(former + "/notes") << "of an operator";
+  fill(former + "/" + FileName({FileKind::kSnapshot, 1}));
+  Kill(1);
+  write();
+  EXPECT_TRUE(Logs(3, "deleted the replica's files in")) << pods_[3]->err();
+  EXPECT_FALSE(std::filesystem::exists(identity));
+  EXPECT_TRUE(std::filesystem::exists(former + "/notes"));
 }
 
 TEST_F(RejoiningTest, ADamagedDirectoryIsSetAsideOnlyWhileTheCellHasAMaster) {
