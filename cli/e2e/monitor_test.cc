@@ -47,6 +47,22 @@ TEST_F(MonitoredServerTest, MeasuresWhatItDoes) {
   EXPECT_GT(Metric("process_resident_memory_bytes"), 0);
 }
 
+TEST_F(MonitoredServerTest, IsUnreadyWhileMostOfItsMembersAnswerAsAnotherCell) {
+  const std::vector<std::string> at = {TakePort(), TakePort(), TakePort()};
+  const std::string others = "2=" + at[1] + ",3=" + at[2];
+  Background& alone = StartServer("demo", 1, {"--members", "1=" + at[0]});
+  ASSERT_EQ(Run({"put", "/ls/demo/f", "1", "--endpoints", at[0], "--timeout=60s"}).code, 0);
+  alone.process().Signal(SIGKILL);
+  alone.Wait();
+  const Background& listed = StartServer("demo", 1, {"--members", "1=" + at[0] + "," + others, "--metrics", "127.0.0.1:0"});
+  ASSERT_TRUE(WaitFor([&] { return !HttpOf(listed).empty() && IsReady(listed); }));
+  StartServer("demo", 2, {"--members", others});
+  Background& third = StartServer("demo", 3, {"--members", others});
+  EXPECT_TRUE(WaitFor([&] { return HttpGet(HttpOf(listed), "/readyz").find("belong to another cell") != std::string::npos; }));
+  third.process().Signal(SIGKILL);
+  EXPECT_TRUE(WaitFor([&] { return IsReady(listed); }));
+}
+
 TEST_F(MonitoredServerTest, IsReadyWhileAMajorityRuns) {
   ASSERT_NO_FATAL_FAILURE(StartThree({"--metrics", "127.0.0.1:0"}));
   for (const auto& server : servers_) EXPECT_TRUE(WaitFor([&] { return IsReady(*server); }));

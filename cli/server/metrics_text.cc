@@ -149,6 +149,10 @@ std::string WhyNotReady(const std::optional<ReplicaMetrics>& metrics, std::chron
     return "its certificate, or a CA in its chain, has expired, so clients reject it; renew it";
   }
   if (!metrics->has_master) return "it knows no master: a majority of the replicas must be running and able to reach each other";
+  if (metrics->listed == net_real::ListedCell::kUnknown) return "it has not yet asked its --members to which cell they belong";
+  if (metrics->listed == net_real::ListedCell::kOther) {
+    return "most of its --members belong to another cell; correct that list, or back up this replica's cell and replace it";
+  }
   if (metrics->receives_snapshot) return "it is receiving a snapshot from the master; wait until it has caught up";
   if (metrics->status.phase() == "serving") return "";
   if (const auto lag = DescribeLag(metrics->status)) return "it " + lag->problem.Line();

@@ -5,7 +5,9 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <thread>
 
+#include "cli/server/listed_members.h"
 #include "cli/server/metrics_text.h"
 #include "core/base/time.h"
 #include "net_real/base/failure.h"
@@ -29,11 +31,15 @@ class Monitor {
   net_real::HttpAnswer AnswerTo(const std::string& path) const;
 
  private:
+  std::optional<net_real::ReplicaMetrics> MeasureReplica() const;
+
   const std::string cell_;
   const uint32_t replica_;
   const std::string directory_;
   const bool exposed_;
   const Measure measure_;
+  ListedMembers listed_;
+  std::jthread asker_;  // of `listed_`
   net_real::HttpListener http_;  // last: its threads use all of the above
 };
 

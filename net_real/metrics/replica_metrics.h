@@ -22,6 +22,9 @@ struct Tally {
   void Hear(const Message& message);
 };
 
+// Whose replicas answer at most of the endpoints in --members.
+enum class ListedCell : uint8_t { kOwn, kUnknown, kOther };
+
 struct ReplicaMetrics {
   v1::StatusReply status;   // as others are told it; of member 0 until the replica has recovered
   bool receives_snapshot = false;  // from the leader, so its own state is far behind
@@ -33,6 +36,7 @@ struct ReplicaMetrics {
   uint64_t plaintext_connections = 0;  // of these
   uint64_t locks = 0;        // held, of the cell
   uint64_t lock_delays = 0;  // pending
+  ListedCell listed = ListedCell::kOwn;  // set by whoever has asked them
   Tally tally;
   prometheus::ClientMetric::Histogram log_syncs;  // seconds
   prometheus::ClientMetric::Histogram failovers;  // that ended with this replica as master; seconds
