@@ -18,17 +18,17 @@ replica::ServerConfig WithoutSnapshots(replica::ServerConfig config) {
   return config;
 }
 
-v1::Hello HelloOf(const std::string& cell) {
+}  // namespace
+
+v1::Hello LoneCell::ClientHello() const {
   v1::Hello hello;
   hello.set_version(1);
-  hello.set_cell(cell);
+  hello.set_cell(config_.cell);
   hello.set_role(v1::Hello::CLIENT);
   hello.set_connection_number(1);
   hello.set_principal("somebody");
   return hello;
 }
-
-}  // namespace
 
 LoneCell::LoneCell(Duration lease, bool frames) : LoneDriver(WithoutSnapshots(ConfigOf(1, lease))), frames_(frames) {
   BootServer();
@@ -48,7 +48,7 @@ void LoneCell::AfterStep() {
 
 void LoneCell::OnStepped(Effects& effects) {
   for (const CoreEvent& event : effects.events()) {
-    if (event.kind != CoreEvent::kSessionLease) continue;
+    if (event.kind != CoreEvent::kSessionLease || (event.session.value() & kIndexMask) >= by_session_.size()) continue;
     clients_[by_session_[event.session.value() & kIndexMask]].lease_until = event.time;
   }
 }
@@ -63,6 +63,8 @@ void LoneCell::OnSend(const Effects::SendOp& send) {
     EncodeFrame(send.kind, *send.body, &bytes_);
   }
   const Message message{send.kind, send.body};
+  if (const auto* segment = message.As<v1::ZkSegment>()) unread_[send.to] += segment->data().size();
+  if (send.to.value() >= kFirstGuest) return;
   const size_t number = ClientOf(send.to);
   Client& client = clients_[number];
   if (const auto* reply = message.As<v1::KeepAliveReply>()) return OnKeepAliveReply(client, *reply);
@@ -135,7 +137,8 @@ void LoneCell::AdvanceUntil(const std::function<bool()>& done) {
 size_t LoneCell::AddClient(bool caches) {
   const size_t number = clients_.size();
   clients_.emplace_back();
-  const v1::Hello hello = HelloOf(config_.cell);
+  v1::Hello hello = ClientHello();
+  if (number >= config_.admission.clients_of_one()) hello.set_principal("somebody else");
   Step(ConnUp{ConnOf(number), &hello});
   v1::CreateSession create;
   create.set_nonce_high((number + 1) * 0x9e3779b97f4a7c15u);
@@ -145,6 +148,20 @@ size_t LoneCell::AddClient(bool caches) {
   return number;
 }
 
+ConnId LoneCell::AddGuest(const v1::Hello& hello, bool zookeeper) {
+  const ConnId guest(kFirstGuest + 2 * unread_.size());
+  unread_[guest] = 0;
+  Step(ConnUp{guest, &hello, nullptr, zookeeper});
+  return guest;
+}
+
+void LoneCell::SendBytes(ConnId guest, std::string bytes) {
+  v1::ZkSegment segment;
+  segment.set_data(std::move(bytes));
+  segment.set_consumed(std::exchange(unread_[guest], 0));
+  Step(bramah::Deliver{guest, Message{MessageKind::kZkSegment, &segment}});
+}
+
 void LoneCell::Send(size_t number, v1::Command command) {
   Client& client = clients_[number];
   command.set_session(client.session.value());
@@ -152,7 +169,7 @@ void LoneCell::Send(size_t number, v1::Command command) {
     command.set_seq(++client.seq);
     command.set_first_outstanding(client.seq);
   }
-  command.set_handle(1);
+  if (command.handle() == 0) command.set_handle(1);
   command.set_check_digits(client.check_digits);
   v1::Request request;
   request.set_epoch(view().epoch.value());

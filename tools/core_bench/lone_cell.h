@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -42,13 +43,20 @@ class LoneCell : public replica::LoneDriver {
 
   // Opens a session and keeps it alive; returns its number among clients().
   size_t AddClient(bool caches);
-  // Sends a command of the client; its session, number and handle are filled in.
+  // Sends a command of the client; its session and number are filled in. Its handle is 1, or the one opened last.
   void Send(size_t client, v1::Command command);
   // The same; returns the answer, which must be an immediate one and OK.
   const v1::Reply& Call(size_t client, const v1::Command& command);
   // The latest answer to a command.
   const v1::Reply& reply() const { return reply_; }
   uint64_t replies() const { return replies_; }
+
+  v1::Hello ClientHello() const;
+  // Connects a proxy or a ZooKeeper client, whose messages are left to the caller.
+  ConnId AddGuest(const v1::Hello& hello, bool zookeeper);
+  // Delivers the bytes of a ZooKeeper client, which has read all that it was sent.
+  void SendBytes(ConnId guest, std::string bytes);
+  using LoneDriver::Step;
 
   std::vector<Client>& clients() { return clients_; }
   uint64_t keepalives() const { return keepalives_; }  // sent
@@ -75,7 +83,10 @@ class LoneCell : public replica::LoneDriver {
   size_t ClientOf(ConnId conn) const { return conn.value() / 2 - 1; }
   static ConnId ConnOf(size_t client) { return ConnId(2 * client + 2); }
 
+  static constexpr uint64_t kFirstGuest = 1 << 30;
+
   const bool frames_;
+  std::map<ConnId, uint64_t> unread_;  // by guest
   std::deque<Due> keepalives_due_;
   std::vector<Client> clients_;
   std::vector<size_t> by_session_;  // clients by the index of their session's entry

@@ -48,23 +48,6 @@ void KeepAlives(benchmark::State& state) {
   }
 }
 
-// Processor time of the steps, and of the longest of them.
-struct StepMeter {
-  double start = 0;
-  double sum = 0;
-  double longest = 0;
-
-  void operator()(bool begins) {
-    if (begins) {
-      start = ProcessorSeconds();
-      return;
-    }
-    const double seconds = ProcessorSeconds() - start;
-    sum += seconds;
-    longest = std::max(longest, seconds);
-  }
-};
-
 enum Fate : int64_t { kAllLive, kDiedHeld, kDiedIdle };
 
 // One of the readers dies three seconds before the write: with a KeepAlive held by the master, or before it sent the next one.

@@ -6,6 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <fstream>
@@ -28,6 +29,23 @@ class Stopwatch {
 
  private:
   double start_ = ProcessorSeconds();
+};
+
+// Processor time of the steps, and of the longest of them.
+struct StepMeter {
+  double start = 0;
+  double sum = 0;
+  double longest = 0;
+
+  void operator()(bool begins) {
+    if (begins) {
+      start = ProcessorSeconds();
+      return;
+    }
+    const double seconds = ProcessorSeconds() - start;
+    sum += seconds;
+    longest = std::max(longest, seconds);
+  }
 };
 
 struct Memory {

@@ -26,6 +26,12 @@ class LoneDriver {
 
   const ServerView& view() const { return server_.view(); }
   Time now() const { return now_; }
+  v1::StatusReply Status() const { return server_.Status(now_); }
+  // While it is held, the disk completes nothing.
+  void HoldDisk(bool held) {
+    disk_held_ = held;
+    CompleteBatches();
+  }
 
  protected:
   explicit LoneDriver(ServerConfig config) : config_(std::move(config)), server_(&config_) { timers_.fill(kNever); }
@@ -66,11 +72,7 @@ class LoneDriver {
   }
   virtual void Step(const Input& input) {
     Feed(input);
-    while (!disk_.empty()) {
-      const Done done = std::move(disk_.front());
-      disk_.pop_front();
-      Feed(DiskDone{done.lane, done.ticket, done.reads});
-    }
+    CompleteBatches();
   }
 
   Time next_timer() const { return *std::min_element(timers_.begin(), timers_.end()); }
@@ -87,6 +89,14 @@ class LoneDriver {
   bool followed_ = false;  // what is fed, by another message of the same read
 
  private:
+  void CompleteBatches() {
+    while (!disk_held_ && !disk_.empty()) {
+      const Done done = std::move(disk_.front());
+      disk_.pop_front();
+      Feed(DiskDone{done.lane, done.ticket, done.reads});
+    }
+  }
+
   void Feed(const Input& input) {
     BeforeStep();
     server_.Step(now_, input, effects_, followed_);
@@ -130,6 +140,7 @@ class LoneDriver {
   Time now_ = kSecond;
   std::array<Time, kTimerCount> timers_;
   std::deque<Done> disk_;  // batches that were asked for
+  bool disk_held_ = false;
   std::string snapshot_;   // the latest one that was written
 };
 
