@@ -39,8 +39,9 @@ void FrontEnd::Settle(const Context& ctx) {
   if (ctx.replica.leads() || !service_.idle()) {
     service_.Settle(ctx, [&](ConnId link, const Segment& segment) { Emit(ctx, link, segment); });
   }
+  const bool has_more_to_free = service_.FreeRetiredWatches();
   // Moved only to an earlier instant: almost every step would move it a little later.
-  const Time due = std::min(gateway_.due(), service_.due());
+  const Time due = has_more_to_free ? ctx.now : std::min(gateway_.due(), service_.due());
   if (due >= armed_at_) return;
   armed_at_ = due;
   ctx.out.Arm(TimerId::kZooKeeper, due);

@@ -419,6 +419,27 @@ TEST_F(FrontEndTest, AWaitIsNotChargedToASessionUnlessItIsEvicted) {
   EXPECT_FALSE(Exists("/lock"));
 }
 
+TEST(WatchesTest, AreRemovedAPartAtATime) {
+  Watches watches;
+  for (const uint64_t connection : {1, 2}) {
+    for (const char* const path : {"/a", "/b", "/c"}) watches.Add(ConnectionId(connection), path, kDataWatch);
+  }
+  watches.RemoveSome(4);
+  EXPECT_EQ(watches.size(), 2u);
+  watches.RemoveSome(4);
+  EXPECT_EQ(watches.size() + watches.paths() + watches.connections(), 0u);
+}
+
+TEST_F(FrontEndTest, AMasterThatStepsDownFreesManyWatchesInLaterSteps) {
+  const Client client = Open();
+  for (int i = 0; i < 3'000; ++i) Ask(client, Jute(OpCode::kExists, absl::StrCat("/", i), true));
+  cell_.FailOver(0);
+  EXPECT_EQ(cell_.service().watches().size(), 0u);
+  Service later = cell_.service();
+  EXPECT_TRUE(later.FreeRetiredWatches());
+  EXPECT_FALSE(later.FreeRetiredWatches());
+}
+
 TEST_F(FrontEndTest, ANewMasterGivesTheOwnersOfTtlZnodesAMinute) {
   cell_.options.allows_ttl = true;
   ASSERT_EQ(Ask(Open(), Jute(OpCode::kCreateTtl, "/inherited", "", OpenAcl(), 5, int64_t{1'000})), "0");

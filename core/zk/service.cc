@@ -165,14 +165,24 @@ void Service::WakeWaiting(const Context& ctx) {
 }
 
 void Service::Resign(const Context& ctx, Outlet outlet) {
+  if (watches_.size() > 0) retired_.push_back(std::exchange(watches_, Watches()));
   for (const auto& [key, id] : streams_) Close(*connections_.Find(id));
   while (!dirty_.empty()) FlushNextDirty(ctx, outlet);
   Service next(options_);
+  next.retired_ = std::move(retired_);
   next.links_ = std::move(links_);
   next.dropped_ = dropped_;
   next.passwords_ = passwords_;
   next.date_ms_ = date_ms_;
   *this = std::move(next);
+}
+
+bool Service::FreeRetiredWatches() {
+  constexpr size_t kWatchesPerStep = 1'024;
+  if (retired_.empty()) return false;
+  retired_.back().RemoveSome(kWatchesPerStep);
+  if (retired_.back().size() == 0) retired_.pop_back();
+  return !retired_.empty();
 }
 
 Duration Service::step_every() const {

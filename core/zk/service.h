@@ -57,6 +57,8 @@ class Service {
   void Settle(const Context& ctx, Outlet outlet);
   // Leadership is gone: sends the responses that are ready and fresh, closes all connections and forgets them.
   void Resign(const Context& ctx, Outlet outlet);
+  // Frees a part of the watches that Resign has left, which may be millions. Returns whether more are left.
+  bool FreeRetiredWatches();
 
   // When Settle has something to do without any other input.
   Time due() const;
@@ -204,6 +206,7 @@ class Service {
   Time next_turn_at_ = kNever;
   WriteEncoder encoder_;
   Watches watches_;
+  std::vector<Watches> retired_;  // of former masterships
   Deadlines deadlines_;
   bool overdue_ = false;  // a deadline or reap_at_ may have passed, but nothing can be proposed
   uint64_t passwords_ = 0;

@@ -67,6 +67,14 @@ void Watches::RemoveAll(ConnectionId connection) {
   }
 }
 
+void Watches::RemoveSome(size_t most) {
+  for (; most > 0 && size_ > 0; --most) {
+    const auto& [connection, owned] = *by_connection_.rbegin();
+    const std::string path = *owned.paths.rbegin();
+    Remove(connection, path, UINT8_MAX);
+  }
+}
+
 void Watches::Collect(std::string_view path, uint8_t kinds, std::vector<ConnectionId>& hits) const {
   const auto watchers = by_path_.find(path);
   if (watchers == by_path_.end()) return;

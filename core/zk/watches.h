@@ -39,6 +39,8 @@ class Watches {
   bool Has(ConnectionId connection, std::string_view path, uint8_t kinds) const;
   void Remove(ConnectionId connection, std::string_view path, uint8_t kinds);
   void RemoveAll(ConnectionId connection);
+  // Removes at most `most` pairs of a connection and a path, whichever they are.
+  void RemoveSome(size_t most);
 
   // Who is to be told of the change, each once and in order. Removes the one-shot watches that fire.
   std::vector<ConnectionId> Fire(const Change& change);
