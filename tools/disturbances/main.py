@@ -13,12 +13,10 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from disturbances import DISTURBANCES
-from testbed import ROUTES
+from testbed import ISOLATED, ROUTES
 from trial import HOLDERS, Outcome
 
 HERE = Path(__file__).resolve().parent
-# All processes of a trial end with it.
-ISOLATED = "setpriv --pdeathsig KILL unshare --map-root-user --net --mount --pid --mount-proc --kill-child".split()
 
 
 def parse_arguments() -> argparse.Namespace:

@@ -10,6 +10,8 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 
 PATIENCE = 60  # Only a failure takes so many seconds.
+# This command gives a testbed its namespaces. All of its processes end with it.
+ISOLATED = "setpriv --pdeathsig KILL unshare --map-root-user --net --mount --pid --mount-proc --kill-child".split()
 PROXY = "10.0.2.2:7100"
 AT_PROXY = "nsenter --net=proxy.net"
 ROUTES = ("direct", "proxy", "ZooKeeper")  # These are the ways in which a holder reaches the cell.
