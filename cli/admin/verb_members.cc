@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/text.h"
@@ -88,16 +89,24 @@ v1::Member ParseMember(const std::string& text) {
   return member;
 }
 
+// Returns a member that some replica of the cell reports, and for which `fits` holds; or null.
+const v1::Member* FindReported(const CellStatus& cell, absl::FunctionRef<bool(const v1::Member&)> fits) {
+  for (const net_real::ReplicaStatus& replica : cell.replicas) {
+    for (const v1::Member& member : replica.reply.configuration().members()) {
+      if (fits(member)) return &member;
+    }
+  }
+  return nullptr;
+}
+
 // Whether the cell has recorded a disk of this member, which it does once that holds entries. Unless the member `moves`, only at
 // the same endpoint: at another one the cell itself rejects the id.
 bool HasHeldEntries(const CellStatus& cell, const v1::Member& named, bool moves) {
-  for (const net_real::ReplicaStatus& replica : cell.replicas) {
-    for (const v1::Member& member : replica.reply.configuration().members()) {
-      const bool same = member.id() == named.id() && (moves || member.endpoint() == named.endpoint());
-      if (same && (member.disk_high() != 0 || member.disk_low() != 0)) return true;
-    }
-  }
-  return false;
+  const auto has_disk = [&](const v1::Member& member) {
+    const bool same = member.id() == named.id() && (moves || member.endpoint() == named.endpoint());
+    return same && (member.disk_high() != 0 || member.disk_low() != 0);
+  };
+  return FindReported(cell, has_disk) != nullptr;
 }
 
 // A member that never answers would be a learner for ever, or lost, so a typing error is found before anything is changed.
@@ -141,6 +150,23 @@ std::optional<Failure> CheckNewcomer(const Context& context, const v1::Member& n
     return Failure{net_real::kExitConfig, "lost_directory",
                    MemberName(newcomer.id()) + " at " + where + " has lost its directory, and cannot vote",
                    "start a new replica with a greater --id, and see 'bramah members replace'"};
+  }
+  const auto is_newcomer = [&newcomer](const v1::Member& member) { return member.id() == newcomer.id(); };
+  const auto is_later = [&newcomer](const net_real::ReplicaStatus& replica) {
+    return replica.reply.configuration().latest_member() >= newcomer.id();
+  };
+  const bool is_new =
+      cell.master != 0 && FindReported(cell, is_newcomer) == nullptr && std::ranges::none_of(cell.replicas, is_later);
+  if (!moves && is_new && found.reply.last_index() != 0) {
+    return Failure{net_real::kExitConfig, "other_cell",
+                   MemberName(newcomer.id()) + " at " + where + " has a log already, as if it had joined a copy of this cell",
+                   "start a new replica on an empty directory"};
+  }
+  if (const v1::Member* const unlisted = FindReported(cell, [](const v1::Member& member) { return member.endpoint().empty(); })) {
+    return Failure{
+        net_real::kExitConfig, "bad_configuration",
+        "--members has moved all replicas but lacks " + MemberName(unlisted->id()) + ", which may belong to an original",
+        "add it to --members of each replica, or run 'bramah members remove " + std::to_string(unlisted->id()) + "'"};
   }
   return std::nullopt;
 }

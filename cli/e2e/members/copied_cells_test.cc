@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_join.h"
 #include "cli/testing/test_servers.h"
 
 namespace bramah::cli {
@@ -21,8 +22,10 @@ class CopiedCellsTest : public ServersTest {
     std::map<int, std::string> at = {};
     std::map<int, Background*> replicas = {};
 
-    std::string Members() const { return "1=" + at.at(1) + ",2=" + at.at(2) + ",3=" + at.at(3); }
-    std::string Endpoints() const { return at.at(1) + "," + at.at(2) + "," + at.at(3); }
+    std::string Members() const { return absl::StrJoin(at, ",", absl::PairFormatter("=")); }
+    std::string Endpoints() const {
+      return absl::StrJoin(at, ",", [](std::string* list, const auto& member) { *list += member.second; });
+    }
   };
 
   void SetUp() override {
@@ -92,6 +95,30 @@ TEST_F(CopiedCellsTest, ACopyStaysApartWhenOneOfItsMembersIsReplaced) {
   ASSERT_TRUE(WaitFor([&] { return copy_.replicas[4]->err().find("is waiting to be added") != std::string::npos; }));
   Must(copy_.Endpoints(), {"members", "replace", "3", "4=" + copy_.at[3]});
   Must(copy_.Endpoints(), {"members", "transfer", "4"});
+  ExpectApart();
+}
+
+TEST_F(CopiedCellsTest, ACopyWhoseListLacksAMemberRecordsNoAddressUntilThatIsRemoved) {
+  StartCopy();
+  for (const int id : {1, 2, 3}) Stop(copy_, id);
+  copy_.at.erase(3);
+  for (const int id : {1, 2}) Start(copy_, id, {"--members", copy_.Members()});
+  ExpectApart();
+  const std::vector<std::string> move = {"members", "move", "1=" + copy_.at[1], "--endpoints", copy_.Endpoints()};
+  EXPECT_THAT(Run(move).err, testing::HasSubstr("or run 'bramah members remove 3'"));
+  Must(copy_.Endpoints(), {"members", "remove", "3"});
+  EXPECT_EQ(Run(move).code, 0);
+  ExpectApart();
+}
+
+TEST_F(CopiedCellsTest, TheOriginalRefusesASpareThatItsCopyHasTaken) {
+  StartCopy();
+  const std::string spare = TakePort();
+  Start(copy_, 4, {"--join", original_.at[1], "--listen", spare});
+  ASSERT_TRUE(WaitFor([&] { return copy_.replicas[4]->err().find("is waiting to be added") != std::string::npos; }));
+  Must(copy_.Endpoints(), {"members", "add", "4=" + spare});
+  EXPECT_THAT(Run({"members", "add", "4=" + spare, "--endpoints", original_.Endpoints()}).err,
+              testing::HasSubstr("has a log already"));
   ExpectApart();
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <string_view>
 
-#include "absl/container/btree_set.h"
 #include "core/api/host.h"
 #include "core/raft/members.h"
 
@@ -60,12 +59,7 @@ v1::Configuration Addresses::ForClients(const v1::Configuration& latest, v1::Con
 std::optional<v1::Configuration> Addresses::WithAllMoves(const v1::Configuration& latest) const {
   if (PlaceIn(latest) != Place::kAllMoved) return std::nullopt;
   v1::Configuration moved = latest;
-  absl::btree_set<std::string> taken;
-  for (v1::Member& member : *moved.mutable_members()) {
-    if (const std::string* const listed = Listed(member)) member.set_endpoint(*listed);
-    const bool is_free = taken.insert(member.endpoint()).second;
-    if (!is_free) return std::nullopt;
-  }
+  for (v1::Member& member : *moved.mutable_members()) member.set_endpoint(Of(latest, member));
   return moved;
 }
 

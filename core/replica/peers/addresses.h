@@ -28,7 +28,7 @@ class Addresses {
   std::string Of(const v1::Configuration& latest, const v1::Member& member, bool prefers_listed = false) const;
   // Returns `shown` for a client: each member has the endpoint of Of, and `recorded_endpoint` if that differs.
   v1::Configuration ForClients(const v1::Configuration& latest, v1::Configuration shown) const;
-  // Returns `latest` with the listed endpoints if all members that the list names have moved, and if no two would share one.
+  // Returns `latest` with the endpoints of Of, if all members that the list names have moved.
   std::optional<v1::Configuration> WithAllMoves(const v1::Configuration& latest) const;
 
   // Returns the recorded endpoint at which a replica that is elsewhere should look for itself, or "".

@@ -76,14 +76,14 @@ TEST_F(AddressesTest, ClientsAreToldWhatTheLogRecordsBesideWhatIsUsed) {
   EXPECT_EQ(shown.members(1).recorded_endpoint(), "");
 }
 
-TEST_F(AddressesTest, AllMovesAreRecordedTogetherUnlessTwoMembersWouldShareAnEndpoint) {
-  config_.bootstrap = MembersAt({{1, "x:1"}, {2, "b:1"}});
-  EXPECT_FALSE(addresses_.WithAllMoves(recorded_).has_value());
-  config_.bootstrap = MembersAt({{1, "x:1"}, {2, "c:1"}});
-  EXPECT_FALSE(addresses_.WithAllMoves(recorded_).has_value());
-  config_.bootstrap = MembersAt({{1, "x:1"}, {2, "y:1"}});
-  EXPECT_EQ(addresses_.WithAllMoves(recorded_).value_or(v1::Configuration()).ShortDebugString(),
-            MembersAt({{1, "x:1"}, {2, "y:1"}, {3, "c:1"}}).ShortDebugString());
+TEST_F(AddressesTest, AllMovesAreKnownOnlyIfTheListNamesAllMembers) {
+  const auto moves = [this](const std::map<uint32_t, std::string>& listed) {
+    config_.bootstrap = MembersAt(listed);
+    return addresses_.WithAllMoves(recorded_).value_or(v1::Configuration()).ShortDebugString();
+  };
+  EXPECT_EQ(moves({{1, "x:1"}, {2, "b:1"}}), "");
+  EXPECT_EQ(moves({{1, "x:1"}, {2, "y:1"}}), MembersAt({{1, "x:1"}, {2, "y:1"}, {3, ""}}).ShortDebugString());
+  EXPECT_EQ(moves({{1, "x:1"}, {2, "y:1"}, {3, "z:1"}}), config_.bootstrap.ShortDebugString());
 }
 
 }  // namespace

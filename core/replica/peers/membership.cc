@@ -139,9 +139,11 @@ v1::Code ChangeMembers(raft::Context& ctx, raft::Raft& raft, const Addresses& ad
   const v1::Configuration& now = raft.configuration();
   const ReplicaId leaves(change.leaves());
   // A member that alone was recorded where it is would no longer be elsewhere, and would dial the original of a copy [D-82].
+  // For the same reason nothing is recorded while the list lacks a member.
   const bool records_endpoint = change.has_moves() || change.has_joins();
   if (const std::optional<v1::Configuration> moved = records_endpoint ? addresses.WithAllMoves(now) : std::nullopt) {
-    if (raft.MayChangeMembers() && raft::IsSettled(now)) raft.ChangeMembers(ctx, *moved);
+    const bool is_complete = std::ranges::none_of(moved->members(), &std::string::empty, &v1::Member::endpoint);
+    if (is_complete && raft.MayChangeMembers() && raft::IsSettled(now)) raft.ChangeMembers(ctx, *moved);
     return v1::MEMBERS_CHANGING;
   }
   if (change.has_moves()) return MoveMember(ctx, raft, change);
