@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -144,11 +145,17 @@ bool KeepsUp(const v1::Outcome& members, uint32_t id) {
   });
 }
 
-// Who costs the cell least: a follower, and of these the one that has applied most.
+// A replica writes a snapshot before it sends it.
+bool CanWrite(const v1::StatusReply& reply) {
+  const auto hangs = [](const v1::Counter& counter) { return counter.name() == "disk_busy_seconds" && counter.value() > 0; };
+  return !reply.lacks_room() && std::ranges::none_of(reply.counters(), hangs);
+}
+
+// Who can write, and costs the cell least: a follower, and of these the one that has applied most.
 const net_real::ReplicaStatus* ChooseSource(const CellStatus& status, const v1::Outcome& members) {
   const net_real::ReplicaStatus* best = nullptr;
   const auto worth = [&](const net_real::ReplicaStatus& replica) {
-    return std::make_pair(replica.reply.member() != status.master, replica.reply.applied_index());
+    return std::tuple(CanWrite(replica.reply), replica.reply.member() != status.master, replica.reply.applied_index());
   };
   for (const net_real::ReplicaStatus& replica : status.replicas) {
     const bool fits = replica.reachable && KeepsUp(members, replica.reply.member());
