@@ -29,7 +29,8 @@ std::string WhyRefused(const CoreEvent& event) {
              "that is lost, see 'bramah members replace'";
     case v1::CERTIFICATE_REFUSED:
       return failed + "missing, wrong or revoked certificate; run 'bramah cert check', and upgrade all before they share one";
-    case v1::UNAVAILABLE: return peer + " has not answered for half a minute; start it, or see 'bramah members replace'";
+    case v1::UNAVAILABLE:
+      return peer + " has not answered for half a minute; start it, check its disk, or see 'bramah members replace'";
     case v1::OLDER_DIRECTORY:
       return failed + "one side's directory is an older copy that lacks later votes or writes; see 'bramah members replace'";
     case v1::WAS_REMOVED: return failed + "one side has left the cell; stop it, and remove its directory";

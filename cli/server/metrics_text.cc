@@ -139,7 +139,7 @@ std::string MetricsText(const Metrics& metrics) {
 
 std::string WhyNotReady(const std::optional<ReplicaMetrics>& metrics, std::chrono::system_clock::time_point now) {
   if (!metrics.has_value()) return "its thread is not responding: the machine is overloaded, or the process was stopped";
-  if (metrics->status.member() == 0) return "it is still loading its data directory";
+  if (metrics->status.member() == 0) return "it is still loading its data directory, or waits for disk space; see its log";
   if (metrics->status.lacks_room()) return "it is out of disk space, file descriptors or memory; see its log";
   if (metrics->disk_busy > kDiskPatience) {
     return "a write to its disk has been in flight for " + FormatDuration(metrics->disk_busy / kSecond * kSecond);
