@@ -6,6 +6,13 @@
 #include "core/base/hash.h"
 
 namespace bramah {
+namespace {
+
+bool IsUnlisted(const std::string& reached, const std::vector<std::string>& answer) {
+  return !reached.empty() && std::ranges::count(answer, reached) == 0;
+}
+
+}  // namespace
 
 Duration AddressBook::Patience(const std::string& name) const { return names_.contains(name) ? kPatience : kNever; }
 
@@ -13,10 +20,14 @@ void AddressBook::Resolved(const std::string& name, const std::vector<std::strin
   if (addresses.empty()) return;
   Entry& entry = names_[name];
   if (std::is_permutation(addresses.begin(), addresses.end(), entry.answer.begin(), entry.answer.end())) return;
-  // Only the first answer without the reached address goes first, or ever new ones would keep that from its turn.
-  if (std::count(entry.answer.begin(), entry.answer.end(), entry.reached) > 0) entry.turn = 0;
+  const bool was_listed = std::ranges::count(entry.answer, entry.reached) > 0;
   entry.answer = addresses;
   entry.other_since = kNever;
+  // Later answers leave the turn alone, or ever new ones would keep either kind of dial from its turn.
+  if (!was_listed) return;
+  // Names begin with the two kinds of dial by turns, so that a round through all members never meets only wrong addresses.
+  const auto is_unlisted = [](const auto& named) { return IsUnlisted(named.second.reached, named.second.answer); };
+  entry.turn = IsUnlisted(entry.reached, entry.answer) ? static_cast<size_t>(std::ranges::count_if(names_, is_unlisted)) % 2 : 0;
 }
 
 std::vector<std::string> AddressBook::Latest(const std::string& name) const {
@@ -33,7 +44,7 @@ std::vector<std::string> AddressBook::Choose(const std::string& name) {
   if (entry.turn % 16 == 14) ++entry.turn;
   const size_t turn = entry.turn++;
   std::vector<std::string> all = entry.answer;
-  const bool is_unlisted = !entry.reached.empty() && std::count(all.begin(), all.end(), entry.reached) == 0;
+  const bool is_unlisted = IsUnlisted(entry.reached, all);
   const size_t first = all.empty() ? 0 : (is_unlisted ? turn / 2 : turn) % all.size();
   std::rotate(all.begin(), all.begin() + static_cast<ptrdiff_t>(first), all.end());
   if (is_unlisted && (turn % 2 == 1 || all.empty())) all.insert(all.begin(), entry.reached);

@@ -46,17 +46,24 @@ TEST_F(AddressBookTest, WaitsForTheResolverOnlyIfItKnowsNoAddress) {
 TEST_F(AddressBookTest, EverySecondDialGoesOnlyToANewAnswer) {
   for (int round = 0; round < 2; ++round) {
     book_.Resolved("b", {"new"});
-    EXPECT_EQ(book_.Choose("b"), Addresses{"new"});
-    book_.Resolved("b", {"new"});
     EXPECT_EQ(book_.Choose("b"), (Addresses{"old", "new"}));
+    book_.Resolved("b", {"new"});
+    EXPECT_EQ(book_.Choose("b"), Addresses{"new"});
   }
 }
 
-TEST_F(AddressBookTest, EverNewAnswersDoNotKeepTheReachedAddressFromItsTurn) {
-  book_.Resolved("b", {"wrong"});
-  EXPECT_EQ(book_.Choose("b").front(), "wrong");
-  book_.Resolved("b", {"wrong too"});
-  EXPECT_EQ(book_.Choose("b").front(), "old");
+TEST_F(AddressBookTest, EachRoundThroughNamesWithWrongAnswersMeetsAReachedAddress) {
+  book_.Resolved("c", {"old"});
+  book_.Reached(0, "c", "old", v1::Hello());
+  for (const char* const name : {"b", "c"}) book_.Resolved(name, {"wrong"});
+  for (int round = 0; round < 4; ++round) EXPECT_NE(book_.Choose("b").front(), book_.Choose("c").front());
+}
+
+TEST_F(AddressBookTest, EverNewAnswersKeepNeitherKindOfDialFromItsTurn) {
+  for (int dial = 0; dial < 4; ++dial) {
+    book_.Resolved("b", {"new" + std::to_string(dial)});
+    EXPECT_EQ(book_.Choose("b").front() == "old", dial % 2 == 0);
+  }
 }
 
 TEST_F(AddressBookTest, GoesThroughAllAddressesHoweverTheResolverOrdersThem) {
@@ -77,7 +84,6 @@ TEST_F(AddressBookTest, ForgetsItsServerForAnotherOnlyAfterAMinuteWithoutIt) {
   Reach(0, "new", 2);
   Reach(1, "old", 1);
   Reach(AddressBook::kSuccession, "new", 2);
-  book_.Choose("b");
   EXPECT_EQ(book_.Choose("b").front(), "old");
   Reach(2 * AddressBook::kSuccession, "new", 2);
   for (int dial = 0; dial < 2; ++dial) EXPECT_EQ(book_.Choose("b"), Addresses{"new"});

@@ -92,6 +92,7 @@ TEST_F(DialerTest, FallsBackToTheAddressAtWhichANameWasReached) {
   io_.poll();
   tcp::acceptor elsewhere(io_, tcp::endpoint(asio::ip::make_address("127.0.0.77"), silent.local_endpoint().port()));
   Lookup::Reached("LOCALHOST", elsewhere.local_endpoint().address(), v1::Hello());
+  Lookup::Choose("LOCALHOST");  // This turn was the resolver's.
   dialer_->Dial("LOCALHOST:" + std::to_string(elsewhere.local_endpoint().port()), Now() + 10 * kDeadline, Expect());
   Wait();
   EXPECT_EQ(reached_, elsewhere.local_endpoint()) << error_.message();

@@ -174,7 +174,8 @@ TEST_F(AddressCheckerTest, EverySecondDialGoesToTheAddressThatWasReached) {
     v1::Hello hello;
     hello.set_cell_id(1);
     hello.set_member(1);
-    EXPECT_EQ(resolver.Dial(0, ConnId(1), "r1", {address}, 0).address, address);
+    const auto dial = [&] { return resolver.Dial(0, ConnId(1), "r1", {address}, 0).address == address; };
+    EXPECT_TRUE(dial() || dial());
     resolver.Greeted(0, ConnId(1), hello);
   };
   reach_at("r1");
