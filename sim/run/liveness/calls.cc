@@ -17,6 +17,11 @@ namespace {
 
 constexpr std::string_view kWithoutWay = "a client that waits has no healthy way to the leader";
 
+// A leader whose own disk has not been sound since that time may keep writes waiting until it steps down.
+Duration StepDownTime(const World& world, const Health& health, ProcessId leader, Time since) {
+  return health.Since(leader) > since ? 8 * ElectionMinOf(world.plan()) : 0;
+}
+
 }  // namespace
 
 void CallChecker::Called(ProcessId client, const Call& made, std::string_view path) {
@@ -146,7 +151,8 @@ void CallChecker::JudgeZooKeeper(CheckerIndex checker, ProcessId client, Process
   if (recovers || limits.sessions_max + limits.clients_max > 0) wait.lease = std::max(wait.lease, LapseTime(world_));
   if (recovers) wait.opening = opening_wait;
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
-  const Duration allowed = ZooKeeperConnectTime(world_, client) + wait.log + wait.lease + wait.opening;
+  const Duration allowed = ZooKeeperConnectTime(world_, client) + StepDownTime(world_, health_, leader, wait.since) + wait.log +
+                           wait.lease + wait.opening;
   reporter_->Judged(checker);
   if (world_.now() - wait.since <= allowed) return;
   wait = Wait();
@@ -215,7 +221,7 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
   const replica::ServerView& master = *ServerAt(world_, leader);
   wait.lease = std::max(wait.lease, WaitForLeases(client, master));
   if (master.phase != replica::Phase::kServing) wait.opening = opening_wait;
-  wait.find = std::max(wait.find, FindMasterTime(world_, client));
+  wait.find = std::max(wait.find, FindMasterTime(world_, client) + StepDownTime(world_, health_, leader, wait.since));
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
   const Duration log = (wait.passes + (wait.lease > 0 ? 1 : 0)) * wait.log + BytesTime(plan);  // a lapse is an entry, too
   const Duration overdue = world_.now() - wait.since - (wait.find + log + wait.lease + wait.opening);
