@@ -118,12 +118,14 @@ void Operator::StartCopy(ProcessId replica, Duration after) {
   world_.Revive(copy);
 }
 
-void Operator::GiveMembersToJoiner(ProcessId replica) {
+void Operator::CompleteListOfMembers(ProcessId replica) {
   v1::Configuration& given = nodes_.ConfigOf(replica).bootstrap;
   const auto& members = checkers_.members().members();
   const auto is_self = [replica](const v1::Member& member) { return member.id() == replica + 1; };
-  if (!given.members().empty() || std::none_of(members.begin(), members.end(), is_self) || IsEmpty(replica)) return;
-  for (const v1::Member& member : members) given.add_members()->set_id(member.id());
+  if (std::none_of(members.begin(), members.end(), is_self) || IsEmpty(replica)) return;
+  for (const v1::Member& member : members) {
+    if (std::ranges::count(given.members(), member.id(), &v1::Member::id) == 0) given.add_members()->set_id(member.id());
+  }
 }
 
 void Operator::Lose(ProcessId replica, Duration down_for, const Files& files, Mistake mistake) {
@@ -170,7 +172,7 @@ void Operator::Finish() {
     if (world_.GoneForGood(replica)) continue;
     if (nodes_.ConfigOf(replica).features != ~uint64_t{0}) Upgrade(replica, 0);
     if (moved_) {
-      GiveMembersToJoiner(replica);
+      CompleteListOfMembers(replica);
       Readdress(replica, 0);
     }
     if (!misconfigured_.contains(replica)) continue;

@@ -65,8 +65,8 @@ class Operator {
   void Readdress(ProcessId replica, Duration down_for);
   // Starts the stranger of the replica's number on a copy of its directory, once the time `after` has passed.
   void StartCopy(ProcessId replica, Duration after);
-  // A member that was started with --join has no --members yet for Readdress to update.
-  void GiveMembersToJoiner(ProcessId replica);
+  // Adds the members that have joined to the --members of a member, as the manual demands after a move of all.
+  void CompleteListOfMembers(ProcessId replica);
   void Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after);
   void Lose(ProcessId replica, Duration down_for, const Files& files, MistakeChecker::Mistake mistake);
   void EmptyDirectory(ProcessId replica, Duration down_for);

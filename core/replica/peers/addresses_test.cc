@@ -83,7 +83,8 @@ TEST_F(AddressesTest, AllMovesAreKnownOnlyIfTheListNamesAllMembers) {
   };
   EXPECT_EQ(moves({{1, "x:1"}, {2, "b:1"}}), "");
   EXPECT_EQ(moves({{1, "x:1"}, {2, "y:1"}}), MembersAt({{1, "x:1"}, {2, "y:1"}, {3, ""}}).ShortDebugString());
-  EXPECT_EQ(moves({{1, "x:1"}, {2, "y:1"}, {3, "z:1"}}), config_.bootstrap.ShortDebugString());
+  const std::map<uint32_t, std::string> all = {{1, "x:1"}, {2, "y:1"}, {3, "z:1"}};
+  EXPECT_EQ(moves(all), MembersAt(all).ShortDebugString());
 }
 
 }  // namespace

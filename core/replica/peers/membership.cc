@@ -140,7 +140,7 @@ v1::Code ChangeMembers(raft::Context& ctx, raft::Raft& raft, const Addresses& ad
   const ReplicaId leaves(change.leaves());
   // A member that alone was recorded where it is would no longer be elsewhere, and would dial the original of a copy [D-82].
   // For the same reason nothing is recorded while the list lacks a member.
-  const bool records_endpoint = change.has_moves() || change.has_joins();
+  const bool records_endpoint = change.has_joins() || (change.has_moves() && now.members_size() > 1);
   if (const std::optional<v1::Configuration> moved = records_endpoint ? addresses.WithAllMoves(now) : std::nullopt) {
     const bool is_complete = std::ranges::none_of(moved->members(), &std::string::empty, &v1::Member::endpoint);
     if (is_complete && raft.MayChangeMembers() && raft::IsSettled(now)) raft.ChangeMembers(ctx, *moved);

@@ -32,6 +32,7 @@ uint64_t NodeBytesOf(const v1::Command& command) {
 RefusalChecker::RefusalChecker(const CauseSettings& settings, ClientRequests* requests, Reporter* reporter)
     : limits_(settings.limits),
       volume_bytes_(settings.volume_bytes),
+      founders_that_move_(settings.moves ? settings.founders : 0),
       requests_(requests),
       reporter_(reporter),
       leaders_(settings.replicas + 1) {}
@@ -149,7 +150,17 @@ void RefusalChecker::CollectForMembers(const ProcessStep& step, const v1::Config
                             .all_respond = links_are_stable && std::ranges::all_of(configuration.members(), responds),
                             .leaver_silent = silence_of(call.command.change().leaves())};
     call.causes.Add(RefusalsOfMembers(facts, call.command));
+    const bool records_endpoint = call.command.change().has_moves() || call.command.change().has_joins();
+    call.causes.AddIf(records_endpoint && MayAwaitListOfMembers(configuration), v1::MEMBERS_CHANGING);
   }
+}
+
+// The plan's moves are to endpoints that end in "m".
+bool RefusalChecker::MayAwaitListOfMembers(const v1::Configuration& configuration) const {
+  const auto has_joined = [this](const v1::Member& member) { return member.id() > founders_that_move_; };
+  const auto is_recorded_anew = [&](const v1::Member& member) { return !has_joined(member) && member.endpoint().ends_with('m'); };
+  return founders_that_move_ != 0 && std::ranges::any_of(configuration.members(), has_joined) &&
+         std::ranges::none_of(configuration.members(), is_recorded_anew);
 }
 
 void RefusalChecker::Opened(Time at, const cell::Cell& cell, const v1::Command& open) {

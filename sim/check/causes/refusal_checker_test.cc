@@ -76,6 +76,31 @@ TEST_F(RefusalCheckerTest, OnlyAWriteOfThePresentEpochFillsASmallVolume) {
   }
 }
 
+TEST_F(RefusalCheckerTest, AMoveWaitsForTheListOnlyIfFoundersMoveBesideAMemberThatHasJoined) {
+  v1::Command features;
+  features.set_kind(v1::SET_FEATURES);
+  features.set_features(v1::FEATURE_MEMBERS);
+  cell_.Do(features);
+  v1::Configuration configuration;
+  for (const uint32_t id : {1, 2}) configuration.add_members()->set_id(id);
+  server_.configuration = &configuration;
+  v1::Command move;
+  move.set_kind(v1::CHANGE_MEMBERS);
+  move.mutable_change()->mutable_moves()->set_id(1);
+  move.mutable_change()->mutable_moves()->set_endpoint("r1m");
+  for (const auto& [moves, founders] : {std::pair(true, 1u), {true, 2u}, {false, 1u}}) {
+    settings_.moves = moves;
+    settings_.founders = founders;
+    checker_ = RefusalChecker(settings_, &requests_, &reporter_);
+    const CallId call = Ask(move);
+    v1::Reply& reply = out().Send<v1::Reply>(ConnId(2));
+    reply.set_session(session_);
+    reply.mutable_outcome()->set_code(v1::MEMBERS_CHANGING);
+    checker_.AfterReplicaStep(OfReplica(0));
+    EXPECT_EQ(Accepted(call).find("MEMBERS_CHANGING") != std::string::npos, moves && founders == 1);
+  }
+}
+
 // The volume's quarter is 64,000 bytes, and locks may take 2,000 more.
 TEST_F(RefusalCheckerTest, AVolumeIsFullOnlyAtAQuarterAndLaterForALock) {
   const v1::Configuration configuration;
