@@ -26,6 +26,7 @@ enum LongFamily : uint64_t {
   kMasterCut = 2'009,
   kSlowSyncs = 2'010,
   kSuccessor = 2'011,
+  kLateRequests = 2'101,
 };
 
 std::string Replica(const v1::Plan& plan, Dice& dice) { return absl::StrCat("r", dice.In(1, plan.replicas())); }
@@ -332,6 +333,18 @@ void AddLongFaults(const Settings& settings, v1::Plan& plan) {
   SlowAllSyncs(plan);
   CutMasterForLong(plan);
   SpareMajority(plan);
+}
+
+void DelayRequests(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kFaultTimes, kLateRequests);
+  // A client leaves a connection after 2 s of silence, and its session has to outlast the delay.
+  const Duration delay = dice.In(3 * kSecond, 4 * kSecond);
+  const bool has_room = plan.fault_size() < 3 && plan.duration_ns() > 3 * delay;
+  if (!dice.Hit(700'000) || !has_room || TimingOf(plan).lease < 2 * delay) return;
+  v1::Fault& fault = Add(plan, v1::Fault::SLOW_LINK, dice.In(delay, plan.duration_ns() - 2 * delay), kSecond);
+  fault.add_from("c*");
+  fault.add_to("r*");
+  fault.set_amount(static_cast<uint64_t>(delay));
 }
 
 }  // namespace bramah::sim

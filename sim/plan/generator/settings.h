@@ -213,6 +213,8 @@ void SilenceParkedClient(v1::Plan& plan);
 void PutOffFaults(Time end, v1::Plan& plan);
 // Begins some plans with an election that only a replica with an earlier term can win. After all other faults.
 void LoseSuccessor(v1::Plan& plan);
+// If a quiet plan has room for a fault, the clients' requests may reach the master after they have connected anew.
+void DelayRequests(v1::Plan& plan);
 // expiry_plan.cc. Draws the bound on postponed expiry, and often a story in which sessions wait while clients die. In a `quiet`
 // plan the story replaces the other faults. After all else.
 void AddExpiryStory(bool quiet, v1::Plan& plan);
