@@ -25,9 +25,7 @@ void AddressBook::Resolved(const std::string& name, const std::vector<std::strin
   entry.other_since = kNever;
   // Later answers leave the turn alone, or ever new ones would keep either kind of dial from its turn.
   if (!was_listed) return;
-  // Names begin with the two kinds of dial by turns, so that a round through all members never meets only wrong addresses.
-  const auto is_unlisted = [](const auto& named) { return IsUnlisted(named.second.reached, named.second.answer); };
-  entry.turn = IsUnlisted(entry.reached, entry.answer) ? static_cast<size_t>(std::ranges::count_if(names_, is_unlisted)) % 2 : 0;
+  entry.turn = IsUnlisted(entry.reached, entry.answer) ? 1 : 0;
 }
 
 std::vector<std::string> AddressBook::Latest(const std::string& name) const {
@@ -39,15 +37,21 @@ std::vector<std::string> AddressBook::Choose(const std::string& name) {
   const auto found = names_.find(name);
   if (found == names_.end()) return {};
   Entry& entry = found->second;
-  // A member and its replacement may share a name. If their dials alternate, each could get the same wrong address for ever.
-  // So a turn is skipped now and then. It is an even one, which is never that of an address that the answer lacks.
-  if (entry.turn % 16 == 14) ++entry.turn;
-  const size_t turn = entry.turn++;
   std::vector<std::string> all = entry.answer;
   const bool is_unlisted = IsUnlisted(entry.reached, all);
+  // The even turns leave out an address that the answer lacks. One is skipped after another such dial, so that a wrong resolver
+  // cannot spoil a whole round through the members. One is also skipped now and then, because a member and its replacement may
+  // share a name: if their dials alternate, each could get the same wrong address for ever.
+  if (entry.turn % 2 == 0) {
+    const bool skips = entry.turn % 16 == 14 || (is_unlisted && left_out_reached_);
+    entry.has_skipped = skips && !entry.has_skipped;
+    if (entry.has_skipped) ++entry.turn;
+  }
+  const size_t turn = entry.turn++;
   const size_t first = all.empty() ? 0 : (is_unlisted ? turn / 2 : turn) % all.size();
   std::rotate(all.begin(), all.begin() + static_cast<ptrdiff_t>(first), all.end());
   if (is_unlisted && (turn % 2 == 1 || all.empty())) all.insert(all.begin(), entry.reached);
+  left_out_reached_ = IsUnlisted(entry.reached, all);
   return all;
 }
 

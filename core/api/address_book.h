@@ -24,7 +24,8 @@ class AddressBook {
   // The resolver has answered, perhaps after the dial that asked. An empty answer changes nothing.
   void Resolved(const std::string& name, const std::vector<std::string>& addresses);
   // Returns what one dial tries in turn: the latest answer, beginning with each of its addresses by turns. If that lacks the
-  // address that was reached, every second dial tries this address first, and the others do not try it at all.
+  // address that was reached, every second dial tries this address first, and the others do not try it at all. Of
+  // those, one is put off if the previous dial of the process was of that kind too.
   std::vector<std::string> Choose(const std::string& name);
   // Returns the latest answer that was not empty.
   std::vector<std::string> Latest(const std::string& name) const;
@@ -38,9 +39,11 @@ class AddressBook {
     uint64_t server = 0;        // It stands for the cell and the member that were reached.
     Time other_since = kNever;  // Since then only other servers have greeted, from other addresses.
     size_t turn = 0;
+    bool has_skipped = false;  // The latest even turn was skipped, so the next one is not.
   };
 
   std::map<std::string, Entry> names_;
+  bool left_out_reached_ = false;  // The latest dial, of any name, did not try the address that was reached.
 };
 
 }  // namespace bramah

@@ -52,11 +52,25 @@ TEST_F(AddressBookTest, EverySecondDialGoesOnlyToANewAnswer) {
   }
 }
 
-TEST_F(AddressBookTest, EachRoundThroughNamesWithWrongAnswersMeetsAReachedAddress) {
+TEST_F(AddressBookTest, WhateverTheirTurnsTwoNamesWithWrongAnswersAreNotBothMissedAndBothAreFollowed) {
   book_.Resolved("c", {"old"});
   book_.Reached(0, "c", "old", v1::Hello());
-  for (const char* const name : {"b", "c"}) book_.Resolved(name, {"wrong"});
-  for (int round = 0; round < 4; ++round) EXPECT_NE(book_.Choose("b").front(), book_.Choose("c").front());
+  for (const char* const name : {"b", "c"}) book_.Resolved(name, {"new"});
+  for (int dials_before = 0; dials_before < 4; ++dials_before) {
+    AddressBook book = book_;
+    for (int dial = 0; dial < dials_before; ++dial) book.Choose("b");
+    std::set<std::string> followed;
+    for (int round = 0; round < 4; ++round) {
+      int to_answer = 0;
+      for (const char* const name : {"b", "c"}) {
+        if (book.Choose(name).front() == "old") continue;
+        followed.insert(name);
+        ++to_answer;
+      }
+      EXPECT_LE(to_answer, 1) << dials_before << " " << round;
+    }
+    EXPECT_EQ(followed.size(), 2U);
+  }
 }
 
 TEST_F(AddressBookTest, EverNewAnswersKeepNeitherKindOfDialFromItsTurn) {
