@@ -49,6 +49,19 @@ TEST(ClientSession, SurvivesRedialWhileOpeningWithTheSameNonce) {
   EXPECT_EQ(h.client.view().lease_end, first_sent + kLease);
 }
 
+TEST(ClientSession, DoesNotOpenWithALeaseThatIsAboutToEnd) {
+  Harness h;
+  const CallId open = h.Call(v1::OPEN_SESSION);
+  h.Accept();
+  h.Run(1'500 * kMillisecond);
+  h.Deliver(h.Created(/*hold=*/0, /*lease=*/1'600 * kMillisecond));
+  h.Run(kMillisecond);
+  EXPECT_FALSE(h.Answered(open));
+  h.Deliver(h.Kept());
+  EXPECT_EQ(h.CodeOf(open), v1::OK);
+  EXPECT_EQ(h.client.view().lease_end, h.now - kMillisecond + kLease);
+}
+
 TEST(ClientSession, AGrantThatCameTooLateIsNoOpenSessionYet) {
   Harness h;
   const CallId open = h.Call(v1::OPEN_SESSION);

@@ -119,7 +119,13 @@ Verdict Session::OnCreateReply(Time now, const v1::CreateSessionReply& reply) {
   id_ = SessionId(reply.session());
   chosen_lease_ = reply.chosen_ns();
   epoch_ = Epoch(reply.epoch());
-  return Grant(now, reply.hold_ns(), reply.lease_ns(), reply.rho_ppm());
+  const Verdict verdict = Grant(now, reply.hold_ns(), reply.lease_ns(), reply.rho_ppm());
+  // If the master has answered a late copy of the request, little of the lease is left. The session then opens with the next one.
+  if (now >= ShortAt()) {
+    state_ = SessionState::kOpening;
+    lease_end_ = std::min(lease_end_, now);
+  }
+  return verdict;
 }
 
 Verdict Session::OnKeepAliveReply(Time now, const v1::KeepAliveReply& reply) {
