@@ -32,7 +32,8 @@ uint64_t NodeBytesOf(const v1::Command& command) {
 RefusalChecker::RefusalChecker(const CauseSettings& settings, ClientRequests* requests, Reporter* reporter)
     : limits_(settings.limits),
       volume_bytes_(settings.volume_bytes),
-      founders_that_move_(settings.moves ? settings.founders : 0),
+      founders_(settings.founders),
+      moves_(settings.moves),
       requests_(requests),
       reporter_(reporter),
       leaders_(settings.replicas + 1) {}
@@ -151,16 +152,16 @@ void RefusalChecker::CollectForMembers(const ProcessStep& step, const v1::Config
                             .leaver_silent = silence_of(call.command.change().leaves())};
     call.causes.Add(RefusalsOfMembers(facts, call.command));
     const bool records_endpoint = call.command.change().has_moves() || call.command.change().has_joins();
-    call.causes.AddIf(records_endpoint && MayAwaitListOfMembers(configuration), v1::MEMBERS_CHANGING);
+    call.causes.AddIf(records_endpoint && MayAwaitListOfMembers(configuration, step.number), v1::MEMBERS_CHANGING);
   }
 }
 
-// The plan's moves are to endpoints that end in "m".
-bool RefusalChecker::MayAwaitListOfMembers(const v1::Configuration& configuration) const {
-  const auto has_joined = [this](const v1::Member& member) { return member.id() > founders_that_move_; };
-  const auto is_recorded_anew = [&](const v1::Member& member) { return !has_joined(member) && member.endpoint().ends_with('m'); };
-  return founders_that_move_ != 0 && std::ranges::any_of(configuration.members(), has_joined) &&
-         std::ranges::none_of(configuration.members(), is_recorded_anew);
+// A list contradicts the log only about a founder that has moved, or that is recorded at a new endpoint, which ends in "m".
+bool RefusalChecker::MayAwaitListOfMembers(const v1::Configuration& configuration, uint32_t master) const {
+  const auto has_joined = [this](const v1::Member& member) { return member.id() > founders_; };
+  const auto has_first_endpoint = [&](const v1::Member& each) { return !has_joined(each) && !each.endpoint().ends_with('m'); };
+  return master <= founders_ && std::ranges::any_of(configuration.members(), has_joined) &&
+         std::ranges::count_if(configuration.members(), has_first_endpoint) <= moves_;
 }
 
 void RefusalChecker::Opened(Time at, const cell::Cell& cell, const v1::Command& open) {

@@ -76,19 +76,21 @@ TEST_F(RefusalCheckerTest, OnlyAWriteOfThePresentEpochFillsASmallVolume) {
   }
 }
 
-TEST_F(RefusalCheckerTest, AMoveWaitsForTheListOnlyIfFoundersMoveBesideAMemberThatHasJoined) {
+TEST_F(RefusalCheckerTest, AMoveWaitsForTheListOnlyIfAllFoundersMayHaveMovedBesideAMemberThatHasJoined) {
   v1::Command features;
   features.set_kind(v1::SET_FEATURES);
   features.set_features(v1::FEATURE_MEMBERS);
   cell_.Do(features);
   v1::Configuration configuration;
-  for (const uint32_t id : {1, 2}) configuration.add_members()->set_id(id);
+  for (const uint32_t id : {1, 2, 3}) configuration.add_members()->set_id(id);
   server_.configuration = &configuration;
   v1::Command move;
   move.set_kind(v1::CHANGE_MEMBERS);
   move.mutable_change()->mutable_moves()->set_id(1);
   move.mutable_change()->mutable_moves()->set_endpoint("r1m");
-  for (const auto& [moves, founders] : {std::pair(true, 1u), {true, 2u}, {false, 1u}}) {
+  for (const auto& [moves, founders, recorded, may_wait] :
+       {std::tuple(2, 2u, "r1", true), {1, 2u, "r1m", true}, {1, 2u, "r1", false}, {0, 2u, "r1m", false}, {3, 3u, "r1", false}}) {
+    configuration.mutable_members(0)->set_endpoint(recorded);
     settings_.moves = moves;
     settings_.founders = founders;
     checker_ = RefusalChecker(settings_, &requests_, &reporter_);
@@ -97,7 +99,7 @@ TEST_F(RefusalCheckerTest, AMoveWaitsForTheListOnlyIfFoundersMoveBesideAMemberTh
     reply.set_session(session_);
     reply.mutable_outcome()->set_code(v1::MEMBERS_CHANGING);
     checker_.AfterReplicaStep(OfReplica(0));
-    EXPECT_EQ(Accepted(call).find("MEMBERS_CHANGING") != std::string::npos, moves && founders == 1);
+    EXPECT_EQ(Accepted(call).find("MEMBERS_CHANGING") != std::string::npos, may_wait);
   }
 }
 

@@ -49,7 +49,7 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   CauseSettings settings;
   settings.replicas = plan.replicas();
   settings.founders = FoundersOf(plan);
-  settings.moves = std::ranges::count(plan.fault(), v1::Fault::MOVE, &v1::Fault::kind) > 0;
+  settings.moves = std::ranges::count(plan.fault(), v1::Fault::MOVE, &v1::Fault::kind);
   settings.clients = plan.clients();
   settings.proxies = plan.proxies();
   settings.superuser_until = plan.superuser_until_ns();
