@@ -17,6 +17,9 @@ namespace {
 
 constexpr std::string_view kWithoutWay = "a client that waits has no healthy way to the leader";
 
+// On a small volume, the master lets only a few larger commands go to its log at a time, in the order of their arrival [ST-20].
+constexpr size_t kLightCommandBytes = 256;
+
 // A leader whose own disk has not been sound since that time may keep writes waiting until it steps down.
 Duration StepDownTime(const World& world, const Health& health, ProcessId leader, Time since) {
   return health.Since(leader) > since ? 8 * ElectionMinOf(world.plan()) : 0;
@@ -32,14 +35,31 @@ void CallChecker::Called(ProcessId client, const Call& made, std::string_view pa
   constexpr size_t kAroundCommand = 2 << 10;  // in a frame
   const uint32_t frame = world_.plan().knobs().frame_bytes_max();
   const bool oversized = frame != 0 && command.ByteSizeLong() + kAroundCommand > frame;
-  Of(client).calls.push_back({made.call, command.kind(), std::string(path), oversized});
+  const bool queues = world_.plan().disk().volume_bytes() != 0 && command.ByteSizeLong() > kLightCommandBytes;
+  Of(client).calls.push_back({made.call, command.kind(), std::string(path), oversized, queues});
 }
 
 void CallChecker::Answered(ProcessId client, CallId call) {
   --Of(client).open;
   std::deque<Unanswered>& calls = Of(client).calls;
   const auto found = std::find_if(calls.begin(), calls.end(), [call](const Unanswered& each) { return each.id == call; });
-  if (found != calls.end()) calls.erase(found);
+  if (found == calls.end()) return;
+  if (found->queues) AdvanceQueue();
+  calls.erase(found);
+}
+
+void CallChecker::AdvanceQueue() {
+  for (Client& client : clients_) {
+    if (client.wait.queued_ahead == 0) continue;
+    --client.wait.queued_ahead;
+    client.wait.queue_moved_at = world_.now();
+  }
+}
+
+int64_t CallChecker::CountQueued() const {
+  int64_t queued = 0;
+  for (const Client& client : clients_) queued += std::ranges::count(client.calls, true, &Unanswered::queues);
+  return queued;
 }
 
 void CallChecker::Delivered(ProcessId from, ProcessId client, const Message& message) {
@@ -181,7 +201,7 @@ std::optional<CallChecker::Unanswered> CallChecker::OldestOf(ProcessId client) {
   const client::ClientView* const view = ClientAt(world_, client);
   if (view == nullptr) return std::nullopt;
   for (const client::CallView& call : view->ListCalls()) {
-    if (call.stage == client::CallView::kIssued) return Unanswered{CallId(UINT64_MAX), call.command->kind(), "", false};
+    if (call.stage == client::CallView::kIssued) return Unanswered{CallId(UINT64_MAX), call.command->kind(), "", false, false};
   }
   return std::nullopt;
 }
@@ -208,7 +228,8 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
   const Wait anew{.call = oldest.has_value() ? oldest->id : CallId(),
                   .since = world_.now(),
                   .others = Of(client).open - 1,
-                  .ahead_max = Of(client).made};
+                  .ahead_max = Of(client).made,
+                  .queued_ahead = oldest.has_value() && oldest->queues ? CountQueued() - 1 : 0};
   if (!oldest.has_value() || oldest->id != wait.call) {
     wait = anew;
     return;
@@ -232,6 +253,8 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
     return reporter_->NotJudged(checker, "the call waits behind other writes of its client, which the master answers");
   if (overdue <= wait.moved_at - wait.since)
     return reporter_->NotJudged(checker, "the call waits at a proxy behind other requests of its client, which are answered");
+  if (overdue <= wait.queue_moved_at - wait.since)
+    return reporter_->NotJudged(checker, "a large write waits for a small volume behind earlier ones, which are answered");
   if (overdue <= wait.places_lost * kSecond)
     return reporter_->NotJudged(checker, "a slow link makes the client reconnect while its call waits for the rate limit");
   reporter_->Judged(checker);

@@ -1,8 +1,9 @@
 // CallChecker: a leader with a healthy majority answers the clients that can reach it, with or without faults elsewhere.
 //
 // Calls may wait for earlier ones of their client, so each has a deadline from when it is the oldest. That is the time to find
-// the master, and more only for what the call was seen to wait for: a lease, the opening of a restored cell, a full log, or
-// earlier writes of its client for which the master had no place. The library's own calls have the same deadline.
+// the master, and more only for what the call was seen to wait for: a lease, the opening of a restored cell, a full log,
+// earlier writes of its client for which the master had no place, or earlier large writes on a small volume. The library's own
+// calls have the same deadline.
 #ifndef BRAMAH_SIM_RUN_LIVENESS_CALLS_H_
 #define BRAMAH_SIM_RUN_LIVENESS_CALLS_H_
 
@@ -58,6 +59,8 @@ class CallChecker {
     std::set<uint64_t> ahead = {};  // A proxy has answered the requests with these ids since, which may have been queued first.
     Time moved_at = 0;              // When the latest of them was answered.
     int64_t places_lost = 0;        // So often a slow link has cost the call its place at the rate limiter.
+    int64_t queued_ahead = 0;       // So many large writes, of any client, may still be before it on a small volume.
+    Time queue_moved_at = 0;        // When the latest of those was answered.
   };
 
   struct Unanswered {
@@ -65,6 +68,7 @@ class CallChecker {
     v1::CommandKind kind;
     std::string path;
     bool oversized;  // for the frames of the earliest release
+    bool queues;     // It is a large write, and the volumes are small.
   };
   struct Client {
     std::deque<Unanswered> calls;  // oldest first; without those that wait for a lock, which takes as long as its holder likes
@@ -76,6 +80,9 @@ class CallChecker {
   };
 
   Client& Of(ProcessId client) { return clients_[client - world_.replicas()]; }
+  // A large write on a small volume has been answered.
+  void AdvanceQueue();
+  int64_t CountQueued() const;
   bool HasWay(ProcessId client, ProcessId leader, Time since) const;
   bool AreAllUpgraded(ProcessId leader, Time since) const;
   void JudgeGrants(CheckerIndex checker, ProcessId client);

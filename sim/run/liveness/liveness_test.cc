@@ -52,6 +52,7 @@ class LivenessTest : public testing::Test, public Observer {
   void Run(Time until, Hears hears, const std::string& more = "", uint32_t requests_inflight_max = 0) {
     plan_ = *ParsePlan(kLivenessCell + more);
     plan_.mutable_knobs()->set_requests_inflight_max(requests_inflight_max);
+    plan_.mutable_disk()->set_volume_bytes(volume_bytes_);
     hears_ = std::move(hears);
     for (uint32_t id = 1; id <= plan_.replicas(); ++id) configs_.push_back(MakeServerConfig(plan_, ReplicaId(id)));
     client_ = MakeClientConfig(plan_, 1);
@@ -98,6 +99,7 @@ class LivenessTest : public testing::Test, public Observer {
     if (calm_.has_value() && process < plan_.replicas() && !found_) found_ = calm_->Happened(at, effects.events());
   }
 
+  uint64_t volume_bytes_ = 0;
   v1::Plan plan_;
   Hears hears_;
   std::vector<replica::ServerConfig> configs_;
@@ -341,6 +343,41 @@ TEST_F(CallAtProxyTest, MayWaitBehindAsManyRequestsAsItsClientHadMade) {
 }
 
 TEST_F(CallAtProxyTest, MayNotWaitBehindASecondCopyOfARequest) { EXPECT_EQ(ResponsesUntilReport({1, 1, 1, 1}), 2U); }
+
+// The client's oldest call is never answered, while its later large writes are.
+class QueuedWriteTest : public LivenessTest {
+ protected:
+  // Returns how many writes are answered, each after 3/4 of the allowed wait, until the oldest call is reported. Two of them were
+  // open when it began.
+  int AnswersUntilReport(uint64_t volume_bytes, size_t bytes_of_oldest) {
+    volume_bytes_ = volume_bytes;
+    Run(2 * kSecond, NoRequests);
+    calls_->Crashed(3);
+    Write(CallId(100), bytes_of_oldest);
+    for (const int id : {101, 102}) Write(CallId(id), 1'000);
+    int answers = 0;
+    while (WatchUntil(world_->now() + FindMasterTime(*world_, 3) * 3 / 4).empty() && answers < 6) {
+      Write(CallId(103 + answers), 1'000);
+      calls_->Answered(3, CallId(101 + answers++));
+    }
+    return answers;
+  }
+
+  void Write(CallId id, size_t bytes) {
+    v1::Command write;
+    write.set_kind(v1::SET_CONTENTS_AT);
+    write.set_contents(std::string(bytes, 'x'));
+    calls_->Called(3, {.call = id, .command = &write}, "/large");
+  }
+
+  static constexpr uint64_t kSmallVolume = 4 << 20;
+};
+
+TEST_F(QueuedWriteTest, MayWaitOnlyBehindThoseThatWereOpenWhenItBegan) { EXPECT_EQ(AnswersUntilReport(kSmallVolume, 1'000), 3); }
+
+TEST_F(QueuedWriteTest, MayNotWaitIfItIsLight) { EXPECT_EQ(AnswersUntilReport(kSmallVolume, 10), 1); }
+
+TEST_F(QueuedWriteTest, MayNotWaitOnAVolumeWithoutASize) { EXPECT_EQ(AnswersUntilReport(0, 1'000), 1); }
 
 // The client's call is never answered. Its Pings have 160 ms.
 class ReconnectingClientTest : public LivenessTest {
