@@ -4,7 +4,7 @@
 //   - Each replica has a small volume, which the clients may try to overfill.
 //   - A disk hangs or fills under steady writes, so that entries pile up in memory.
 //   - The master's disk hangs while its log outruns a slow snapshot.
-//   - A majority of the disks hang or fill at once.
+//   - A majority of the disks hang or fill at once, or so many of those that the master reaches that it cannot commit.
 //   - The master's files are damaged just before it has to read them for a follower.
 #include <algorithm>
 #include <string>
@@ -171,35 +171,42 @@ void HangDuringSnapshot(Time from, Dice& dice, v1::Plan& plan) {
   ClearWayForStory(at + length + kSecond, plan);
   LimitVolumes(dice, plan);
   plan.mutable_knobs()->set_save_work_max(1);
-  plan.mutable_knobs()->set_save_pause_ns(dice.In(20, 40) * kMillisecond);
+  plan.mutable_knobs()->set_save_pause_ns(dice.In(40, 120) * kMillisecond);
   plan.mutable_knobs()->set_snapshot_chunk_bytes(64 << 10);
   AddSteadyWork(writes, from, dice, plan);
   AddTimedFault(plan, v1::Fault::SLOW_DISK, kMaster, at, kSecond).set_amount(static_cast<uint64_t>(length));
 }
 
-// The disks of all founders but one hang or fill. Or just too few are left for a master that reaches only one sound follower.
-void StopSeveralDisks(Time at, Dice& dice, v1::Plan& plan) {
-  const uint32_t founders = FoundersOf(plan);
+// Clients write steadily while a follower's disk hangs or is full. Returns that fault.
+v1::Fault& StopFollowersDisk(Time at, Dice& dice, v1::Plan& plan) {
   const Duration length = LongDiskWait(plan);
   ClearWayForStory(at + length + kSecond, plan);
   const SteadyWork writes{.kind = v1::Operation::SET, .prefix = "/steady", .count = 60, .paths = 8, .bytes = kSteadyWriteBytes};
   AddSteadyWork(writes, at, dice, plan);
   plan.mutable_knobs()->set_segment_bytes(32 << 10);
   const bool hangs = dice.Hit(500'000);
-  if (founders == 5) {
-    v1::Fault& cut = AddLinkFault(plan, v1::Fault::CUT, kMaster, "r4", at, length);
-    cut.add_to("r5");
-    cut.set_both_ways(true);
-  }
   v1::Fault& stop =
       AddTimedFault(plan, hangs ? v1::Fault::SLOW_DISK : v1::Fault::NO_SPACE, kFollower, at, hangs ? kSecond : length);
   if (hangs) stop.set_amount(static_cast<uint64_t>(length));
-  if (founders == 5 && dice.Hit(700'000)) return;
+  return stop;
+}
+
+// The disks of all founders but one hang or fill.
+void StopSeveralDisks(Time at, Dice& dice, v1::Plan& plan) {
+  v1::Fault& stop = StopFollowersDisk(at, dice, plan);
   stop.clear_process();
-  const auto spared = static_cast<uint32_t>(dice.In(1, founders));
-  for (uint32_t id = 1; id <= founders; ++id) {
+  const auto spared = static_cast<uint32_t>(dice.In(1, FoundersOf(plan)));
+  for (uint32_t id = 1; id <= FoundersOf(plan); ++id) {
     if (id != spared) stop.add_process(EndpointOf(id));
   }
+}
+
+// The master of five reaches two followers, of which one has a stopped disk. The other three are a sound majority.
+void StrandMaster(Time at, Dice& dice, v1::Plan& plan) {
+  StopFollowersDisk(at, dice, plan);
+  v1::Fault& cut = AddLinkFault(plan, v1::Fault::CUT, kMaster, "r4", at, LongDiskWait(plan));
+  cut.add_to("r5");
+  cut.set_both_ways(true);
 }
 
 // A link with limited bandwidth could not carry the writes of these stories within the run.
@@ -216,9 +223,13 @@ void DrawVolumes(v1::Plan& plan) {
 bool DrawLongWait(bool quiet, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kVolumes, kLongWaitDraw);
   const Time from = DrawDiskStoryStart(dice, plan);
-  if (!dice.Hit(quiet ? 300'000 : 40'000) || from + LongDiskWait(plan) + 3 * kSecond > plan.duration_ns()) return false;
+  const bool strands = FoundersOf(plan) == 5 && dice.Hit(quiet ? 400'000 : 40'000);
+  const bool waits = strands || dice.Hit(quiet ? 300'000 : 40'000);
+  if (!waits || from + LongDiskWait(plan) + 3 * kSecond > plan.duration_ns()) return false;
   if (quiet) plan.clear_fault();
-  if (dice.Hit(500'000)) {
+  if (strands) {
+    StrandMaster(from, dice, plan);
+  } else if (dice.Hit(500'000)) {
     HangDuringSnapshot(from, dice, plan);
   } else {
     StopSeveralDisks(from, dice, plan);

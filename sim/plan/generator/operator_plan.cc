@@ -208,11 +208,15 @@ void AddWrongMembers(const Settings& settings, Author& author, v1::Plan& plan) {
     fault.add_to(EndpointOf(1));
     return;
   }
-  const Time at = author.During(20, 90);
+  // From the start, the longer list names all founders, which then meet it before they have founded their cell.
+  const Time later = author.During(20, 90);
+  const bool from_start = author.dice().Hit(400'000);
   const uint32_t first = plan.replicas() - settings.admin.spares + 1;
   for (const uint32_t id : {first, first + 1}) {
-    v1::Fault& fault = author.Act(v1::Fault::WRONG_MEMBERS, id, at);
-    for (const uint32_t member : {1U, first, first + 1}) fault.add_to(EndpointOf(member));
+    v1::Fault& fault = author.Act(v1::Fault::WRONG_MEMBERS, id, from_start ? 0 : later);
+    if (from_start) fault.set_for_ns(kMillisecond);
+    for (uint32_t founder = 1; founder <= (from_start ? founders : 1); ++founder) fault.add_to(EndpointOf(founder));
+    for (const uint32_t member : {first, first + 1}) fault.add_to(EndpointOf(member));
   }
 }
 
