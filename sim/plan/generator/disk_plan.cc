@@ -167,11 +167,12 @@ Duration LongDiskWait(const v1::Plan& plan) {
 void HangDuringSnapshot(Time from, Dice& dice, v1::Plan& plan) {
   const SteadyWork writes{.kind = v1::Operation::SET, .prefix = "/steady", .count = 90, .paths = 20, .bytes = kGrowthBytes};
   const Time at = from + dice.In(writes.count / 3, writes.count * 2 / 3) * kSteadyWorkInterval;
-  const Duration length = LongDiskWait(plan);
+  // A new session or a released lock still commits, so only the longer deadline of a call may show that writes wait.
+  const Duration length = std::clamp(plan.duration_ns() - at - 2 * kSecond, LongDiskWait(plan), 3 * LongDiskWait(plan));
   ClearWayForStory(at + length + kSecond, plan);
   LimitVolumes(dice, plan);
   plan.mutable_knobs()->set_save_work_max(1);
-  plan.mutable_knobs()->set_save_pause_ns(dice.In(40, 120) * kMillisecond);
+  plan.mutable_knobs()->set_save_pause_ns(dice.In(40, 300) * kMillisecond);
   plan.mutable_knobs()->set_snapshot_chunk_bytes(64 << 10);
   AddSteadyWork(writes, from, dice, plan);
   AddTimedFault(plan, v1::Fault::SLOW_DISK, kMaster, at, kSecond).set_amount(static_cast<uint64_t>(length));
@@ -224,12 +225,12 @@ bool DrawLongWait(bool quiet, v1::Plan& plan) {
   Dice dice(plan.seed(), Stream::kVolumes, kLongWaitDraw);
   const Time from = DrawDiskStoryStart(dice, plan);
   const bool strands = FoundersOf(plan) == 5 && dice.Hit(quiet ? 400'000 : 40'000);
-  const bool waits = strands || dice.Hit(quiet ? 300'000 : 40'000);
+  const bool waits = strands || dice.Hit(quiet ? 400'000 : 40'000);
   if (!waits || from + LongDiskWait(plan) + 3 * kSecond > plan.duration_ns()) return false;
   if (quiet) plan.clear_fault();
   if (strands) {
     StrandMaster(from, dice, plan);
-  } else if (dice.Hit(500'000)) {
+  } else if (dice.Hit(650'000)) {
     HangDuringSnapshot(from, dice, plan);
   } else {
     StopSeveralDisks(from, dice, plan);
