@@ -141,6 +141,9 @@ void BuildBacklog(DiskStory story, Dice& dice, v1::Plan& plan) {
 void DamageInService(Dice& dice, v1::Plan& plan) {
   const Duration away = 2 * kSecond;  // The follower misses most of the log, and probably the damaged part.
   const Time back = DrawDiskStoryStart(dice, plan) + kSecond;
+  // A restored cell begins with one member, so it can spare none.
+  const auto is_restore = [back](const v1::Fault& each) { return each.kind() == v1::Fault::RESTORE && each.at_ns() <= back; };
+  if (std::ranges::any_of(plan.fault(), is_restore)) return;
   ClearWayForStory(back + kSecond, plan);
   // Frequent snapshots would replace the damaged files before they are read.
   if (dice.Hit(800'000)) plan.mutable_knobs()->clear_snapshot_after_entries();
