@@ -473,6 +473,24 @@ class SnapshotOvertakenByItsEntries : public SnapshotOfAHeldPrefix {
   SnapshotOvertakenByItsEntries() { entries_first_ = false; }
 };
 
+TEST_F(SnapshotOvertakenByItsEntries, AsksForNoBytesOfAnotherSnapshotUntilItIsGoneAndThenForAll) {
+  const auto next_offset = [this] {
+    cluster_.TakeQueue();
+    DeliverChunk();
+    const auto answers = cluster_.TakeQueue();
+    MessageSlots slots;
+    return DecodeFrame(answers.at(0).frame, slots).message.As<v1::SnapshotReply>()->next_offset();
+  };
+  DeliverChunk();
+  ASSERT_NE(follower().Incoming(), nullptr);
+  chunk_.set_total(100);
+  EXPECT_EQ(next_offset(), 100U);
+  follower().RefuseIncoming();
+  chunk_.set_offset(100);
+  chunk_.clear_data();
+  EXPECT_EQ(next_offset(), 0U);
+}
+
 TEST_F(SnapshotOvertakenByItsEntries, IsHeldByTheTimeItIsComplete) {
   DeliverChunk();
   ASSERT_NE(follower().Incoming(), nullptr);

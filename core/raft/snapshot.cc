@@ -108,7 +108,8 @@ void Raft::OnSnapshotChunk(Context& ctx, ReplicaId from, ConnId conn, const v1::
     AdvanceCommit(ctx, index);
     return answer(chunk.total(), true, ctx.storage.Need(term_, index));
   }
-  if (Incoming() != nullptr) return answer(incoming_.received(), false, term_durable);
+  // The leader has nothing to send while a snapshot is being installed. If that is another one, it is told to start over later.
+  if (Incoming() != nullptr) return answer(chunk.total(), false, term_durable);
   switch (incoming_.Take(chunk, conn)) {
     case SnapshotReceiver::Result::kMalformed:
       return ctx.out.probes().Reach(PROBE(kMalformedMessage));
