@@ -17,11 +17,17 @@ BRAMAH = str(ROOT / "bin/bramah")
 PATIENCE = int(os.environ.get("PATIENCE", 180))  # seconds; only a failing test waits so long
 
 logging.getLogger("kazoo").setLevel(logging.CRITICAL)  # lost connections are part of the tests
+given_ports: set[int] = set()
 
 
 def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return server.getsockname()[1]
+    """Never returns a port twice, because its first user may not have bound it yet."""
+    while True:
+        with socket.create_server(("127.0.0.1", 0)) as server:
+            port = server.getsockname()[1]
+        if port not in given_ports:
+            given_ports.add(port)
+            return port
 
 
 def word(host, letters):
