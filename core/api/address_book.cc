@@ -33,21 +33,25 @@ std::vector<std::string> AddressBook::Latest(const std::string& name) const {
   return found == names_.end() ? std::vector<std::string>() : found->second.answer;
 }
 
+// An even turn is also skipped now and then, because a member and its replacement may share a name: if their dials alternate,
+// each could get the same wrong address for ever.
+size_t AddressBook::Entry::TakeTurn(bool puts_off) {
+  if (turn % 2 == 0) {
+    has_skipped = !has_skipped && (puts_off || turn % 16 == 14);
+    if (has_skipped) ++turn;
+  }
+  return turn++;
+}
+
+// The even turns leave out an address that the answer lacks. One is put off after another such dial, so that a wrong resolver
+// cannot spoil a whole round through the members.
 std::vector<std::string> AddressBook::Choose(const std::string& name) {
   const auto found = names_.find(name);
   if (found == names_.end()) return {};
   Entry& entry = found->second;
   std::vector<std::string> all = entry.answer;
   const bool is_unlisted = IsUnlisted(entry.reached, all);
-  // The even turns leave out an address that the answer lacks. One is skipped after another such dial, so that a wrong resolver
-  // cannot spoil a whole round through the members. One is also skipped now and then, because a member and its replacement may
-  // share a name: if their dials alternate, each could get the same wrong address for ever.
-  if (entry.turn % 2 == 0) {
-    const bool skips = entry.turn % 16 == 14 || (is_unlisted && left_out_reached_);
-    entry.has_skipped = skips && !entry.has_skipped;
-    if (entry.has_skipped) ++entry.turn;
-  }
-  const size_t turn = entry.turn++;
+  const size_t turn = entry.TakeTurn(/*puts_off=*/is_unlisted && left_out_reached_);
   const size_t first = all.empty() ? 0 : (is_unlisted ? turn / 2 : turn) % all.size();
   std::rotate(all.begin(), all.begin() + static_cast<ptrdiff_t>(first), all.end());
   if (is_unlisted && (turn % 2 == 1 || all.empty())) all.insert(all.begin(), entry.reached);

@@ -34,6 +34,9 @@ class AddressBook {
 
  private:
   struct Entry {
+    // Returns the number of the next dial. Skips an even number if `puts_off`, but never two in a row.
+    size_t TakeTurn(bool puts_off);
+
     std::vector<std::string> answer;
     std::string reached;
     uint64_t server = 0;        // It stands for the cell and the member that were reached.
