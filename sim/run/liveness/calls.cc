@@ -257,6 +257,7 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
     return reporter_->NotJudged(checker, "a large write waits for a small volume behind earlier ones, which are answered");
   if (overdue <= wait.places_lost * kSecond)
     return reporter_->NotJudged(checker, "a slow link makes the client reconnect while its call waits for the rate limit");
+  if (overdue <= MovedNameTime(world_, client)) return reporter_->NotJudged(checker, kDialsFormerAddress);
   reporter_->Judged(checker);
   const Wait late = std::exchange(wait, Wait());
   reporter_->Report(

@@ -98,6 +98,16 @@ Duration VacancyTime(const World& world) {
   return std::any_of(plan.operation().begin(), plan.operation().end(), of_zookeeper) ? ZkTimeoutOf(plan) : 0;
 }
 
+// The client goes through its list twice. Behind a load balancer, so many tries all miss the master once in a million times.
+Duration SearchTime(const World& world, ProcessId client) {
+  const v1::Plan& plan = world.plan();
+  const client::ClientConfig config = MakeClientConfig(plan, client - world.replicas() + 1);
+  const Duration one_try = config.retry_max + 2 * RoundTripOf(world, client, config.stall) + plan.cpu().accept_ns();
+  const auto servers =
+      static_cast<int64_t>(config.endpoints.size() + config.proxies.size() + (plan.seed_list() ? plan.replicas() : 0));
+  return 2 * servers * (one_try + config.stall) + (plan.balancer() ? one_try * 14 * plan.replicas() : 0);
+}
+
 }  // namespace
 
 // Dials time out and are repeated within 2 s. A leader steps down within two minimum timeouts, the timer of an earlier
@@ -111,16 +121,17 @@ Duration SettlingTime(const v1::Plan& plan) {
   return CampaignTime(plan) + (plan.clock_watch() ? (RateWatch::kCalm + 2) * RateWatch::kLook : 0);
 }
 
-// The client gives up a server that does not serve it after five stall times, and then goes through its list twice. Behind
-// a load balancer, so many tries all miss the master once in a million times. The rate limiter adds up to a second.
+// The client gives up a server that does not serve it after five stall times, and then searches. The rate limiter adds up
+// to a second.
 Duration FindMasterTime(const World& world, ProcessId client) {
-  const v1::Plan& plan = world.plan();
-  const client::ClientConfig config = MakeClientConfig(plan, client - world.replicas() + 1);
-  const Duration one_try = config.retry_max + 2 * RoundTripOf(world, client, config.stall) + plan.cpu().accept_ns();
-  const auto servers =
-      static_cast<int64_t>(config.endpoints.size() + config.proxies.size() + (plan.seed_list() ? plan.replicas() : 0));
-  const Duration search = 2 * servers * (one_try + config.stall) + (plan.balancer() ? one_try * 14 * plan.replicas() : 0);
-  return 5 * config.stall + search + (LimitsOf(plan).request_rate > 0 ? kSecond : 0);
+  const Duration stall = MakeClientConfig(world.plan(), client - world.replicas() + 1).stall;
+  return 5 * stall + SearchTime(world, client) + (LimitsOf(world.plan()).request_rate > 0 ? kSecond : 0);
+}
+
+// Two of three dials may go to the former address [D-121].
+Duration MovedNameTime(const World& world, ProcessId client) {
+  const std::optional<Resolver>& resolver = world.ResolverOf(client);
+  return resolver.has_value() && resolver->has_seen_move() ? 2 * SearchTime(world, client) : 0;
 }
 
 // The client leaves a silent server within its timeout. Then it tries each endpoint in turn, for up to as long, and pauses.

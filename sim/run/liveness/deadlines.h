@@ -20,7 +20,9 @@ Duration CampaignTime(const v1::Plan& plan);
 Duration SettlingTime(const v1::Plan& plan);
 // Until a client has a connection to the master and has repeated its request there.
 Duration FindMasterTime(const World& world, ProcessId client);
-// The same for its ZooKeeper client.
+// How much longer that may take because the client remembers where a server was before it moved. 0 if none has moved.
+Duration MovedNameTime(const World& world, ProcessId client);
+// Until the client's ZooKeeper client has a connection.
 Duration ZooKeeperConnectTime(const World& world, ProcessId client);
 // Until a client has repeated a request that the master has dropped, and the rate limit has let it pass.
 Duration RepeatTime(const World& world, ProcessId client);

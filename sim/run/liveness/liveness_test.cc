@@ -403,6 +403,30 @@ TEST_F(ReconnectingClientTest, MayNotWaitOnAQuickLink) { EXPECT_TRUE(IsReported(
 
 TEST_F(ReconnectingClientTest, MayNotWaitWithoutARateLimit) { EXPECT_TRUE(IsReported(/*request_rate=*/0, 90 * kMillisecond)); }
 
+// The client's call is never answered. The resolver has given `answer` until just before the call.
+class ResolvingClientTest : public LivenessTest {
+ protected:
+  // Returns when the call is reported.
+  Time ReportedAt(const std::string& answer) {
+    Run(2 * kSecond, NoRequests, "fault { kind: RESOLVER from: 'c1' to: 'r*' for_ns: 1500000000 answer: " + answer + " }");
+    const std::string overdue = WatchUntil(59 * kSecond);
+    EXPECT_NE(overdue.find("is not answered"), std::string::npos) << overdue;
+    return world_->now();
+  }
+};
+
+TEST_F(ResolvingClientTest, MaySearchThreeTimesAsLongIfAServerHasMoved) {
+  const Time reported_at = ReportedAt("NEW_ADDRESS");
+  EXPECT_GT(reported_at, 2 * FindMasterTime(*world_, 3));
+  EXPECT_LT(reported_at, 3 * FindMasterTime(*world_, 3) + 3 * kSecond);
+  EXPECT_EQ(Find().value_or(Obstacle()).moved_name_time, MovedNameTime(*world_, 3));
+}
+
+TEST_F(ResolvingClientTest, MayNotSearchLongerIfNoneHas) {
+  const Time reported_at = ReportedAt("RIGHT_ADDRESS");
+  EXPECT_LT(reported_at, FindMasterTime(*world_, 3) + 3 * kSecond);
+}
+
 TEST_F(LivenessTest, AClientThatIsCutOffMayWait) {
   Run(0, NoRequests, R"(fault { kind: CUT from: "r*" to: "c1" })");
   EXPECT_EQ(WatchUntil(30 * kSecond), "");

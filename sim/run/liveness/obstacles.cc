@@ -79,7 +79,8 @@ std::optional<Obstacle> FindClientObstacle(const World& world) {
     std::string what = actor.Describe();
     const std::string_view checker = TakeChecker(what, kProgress);
     const bool of_plan = actor.tasks() > 0 || actor.calling();
-    return Obstacle{checker, absl::StrCat(world.NameOf(id), ": ", what), of_plan ? Awaited::kWork : Awaited::kService};
+    return Obstacle{checker, absl::StrCat(world.NameOf(id), ": ", what), of_plan ? Awaited::kWork : Awaited::kService,
+                    MovedNameTime(world, id)};
   }
   return std::nullopt;
 }

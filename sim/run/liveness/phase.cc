@@ -215,6 +215,10 @@ bool LivenessPhase::Settle(const std::function<std::optional<Obstacle>()>& more)
     if (begins) left->second = DeadlineOf(obstacle->awaited, world_) + ordering_;
     left->second -= kLook;
     if (left->second >= 0) continue;
+    if (left->second + obstacle->moved_name_time >= 0) {
+      reporter_->NotJudged("liveness.progress", kDialsFormerAddress);
+      continue;
+    }
     reporter_->Report(
         obstacle->checker, look,
         absl::StrCat("the deadline for ", NameOf(obstacle->awaited), " has passed ", (look - plan_.duration_ns()) / kMillisecond,
