@@ -364,6 +364,11 @@ void World::EndStaleConnections() {
     for (const auto& [conn, end] : host->connections) {
       Connection::End& mine = connections_.at(end);
       if (mine.state != Connection::kDialing && connections_.at(end.other()).state != Connection::kGone) continue;
+      // A dial that waits for its timeout may have been accepted by a server whose response was lost.
+      const bool awaits_timeout = mine.state == Connection::kDialing && mine.told;
+      if (awaits_timeout && connections_.at(end.other()).state == Connection::kUp) {
+        TellDown(end.other(), now_, CloseReason::kStalled);
+      }
       mine.told = false;  // the news may be on its way, but late
       TellDown(end, now_, CloseReason::kStalled);
     }

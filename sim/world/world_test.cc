@@ -459,6 +459,19 @@ TEST_F(WorldTest, LiftingFaultsHealsAndRestartsEverything) {
 }
 
 // A cut from before a calm does not come back after it, nor does its end, which would be counted; one from after it strikes.
+TEST_F(WorldTest, LiftingFaultsInALimitedCellEndsBothSidesOfADialWhoseResponseWasLost) {
+  v1::Plan plan = TwoReplicas();
+  plan.mutable_knobs()->set_clients_max(20);
+  AddCut(plan, 0, "r2", "r1", 0);
+  Run(plan, nullptr, 10 * kMillisecond);
+  ASSERT_EQ(diary_.Count("p1 up"), 1);
+  world_->LiftFaults();
+  while (world_->Advance(kSecond)) {
+  }
+  EXPECT_EQ(diary_.Count("p0 down"), 1);
+  EXPECT_EQ(diary_.Count("p1 down"), 1);
+}
+
 TEST_F(WorldTest, ACalmLiftsFaultsAndThenTheyStrikeAgain) {
   v1::Plan plan = TwoReplicas();
   AddFault(plan, v1::Fault::CRASH_MACHINE, 10 * kMillisecond, "r1", 0);
