@@ -184,6 +184,14 @@ Duration CatchUpTime(const World& world) {
   return CampaignTime(plan) + 5 * kSecond + EntriesTime(world, entries) + BytesTime(plan) + LoopBytesTime(plan, entries);
 }
 
+Duration BacklogTime(const World& world) {
+  uint64_t entries = 0;
+  for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
+    if (!world.GoneForGood(id)) entries += kEntriesPerTask * world.ApplicationOf(id).tasks();
+  }
+  return EntriesTime(world, entries);
+}
+
 // At worst all take turns at one lock, which a lost holder has left with a lock-delay.
 Duration WorkTime(const World& world) {
   const v1::Plan& plan = world.plan();

@@ -167,6 +167,23 @@ TEST_F(LivenessTest, ASessionThatNoLiveClientHasIsInTheWay) {
   EXPECT_EQ(obstacle->what, "session 77 has outlived its client");
 }
 
+TEST_F(LivenessTest, ASessionInJeopardyIsInTheWayUnlessItsClientWasSeenToTrustIt) {
+  Run(0, [this](ProcessId, const Message& message) {
+    return world_->now() < 3 * kSecond || message.kind != MessageKind::kKeepAlive;
+  });
+  AdvanceTo(3 * kSecond);
+  sessions_.NoteTrusted(*world_);
+  const client::ClientView& client = *ClientAt(*world_, 3);
+  while (client.state == client::SessionState::kActive) ASSERT_TRUE(world_->Advance(9 * kSecond));
+  ASSERT_EQ(client.state, client::SessionState::kJeopardy);
+  EXPECT_TRUE(sessions_.IsInUse(client));
+  LiveSessions forgetful = sessions_;
+  forgetful.ForgetTrusted();
+  EXPECT_FALSE(forgetful.IsInUse(client));
+  while (client.state == client::SessionState::kJeopardy) ASSERT_TRUE(world_->Advance(9 * kSecond));
+  EXPECT_FALSE(sessions_.IsInUse(client)) << "its client has given it up";
+}
+
 TEST_F(LivenessTest, ACalmDemandsALeader) {
   Run(0, [](ProcessId, const Message& message) { return message.kind != MessageKind::kVoteReply; });
   calm_.emplace(plan_, 0, kNever);
@@ -467,6 +484,14 @@ TEST_F(LivenessTest, ADeadlineGrowsOnlyWithItsOwnCause) {
   plan_.mutable_knobs()->set_append_inflight_max(1);
   EXPECT_GT(DeadlineOf(Awaited::kCatchUp, *world_), catch_up);
   EXPECT_EQ(DeadlineOf(Awaited::kLapse, *world_), lapse);
+}
+
+TEST_F(LivenessTest, ALearnerMayLagOnlyForTheOperationsThatHaveBegun) {
+  Run(500 * kMillisecond, NoRequests);
+  EXPECT_EQ(BacklogTime(*world_), 0);
+  AdvanceTo(2 * kSecond);
+  EXPECT_EQ(BacklogTime(*world_), EntriesTime(*world_, 4));
+  EXPECT_EQ(DeadlineOf(Awaited::kCatchUp, *world_), CatchUpTime(*world_) + BacklogTime(*world_));
 }
 
 TEST_F(LivenessTest, OnlyZooKeeperSessionsInALimitedCellLengthenTheWaitForAVacancy) {

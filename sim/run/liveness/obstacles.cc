@@ -86,13 +86,13 @@ std::optional<Obstacle> FindClientObstacle(const World& world) {
 }
 
 // Sessions that exist although no live client has them.
-std::optional<Obstacle> FindSessionObstacle(const World& world, const std::set<SessionId>& sessions) {
+std::optional<Obstacle> FindSessionObstacle(const World& world, const LiveSessions& sessions) {
   std::set<SessionId> wanted;
   for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
     const client::ClientView* view = ClientAt(world, id);
-    if (view != nullptr && view->state == client::SessionState::kActive) wanted.insert(view->session);
+    if (view != nullptr && sessions.IsInUse(*view)) wanted.insert(view->session);
   }
-  for (SessionId session : sessions) {
+  for (SessionId session : sessions.sessions()) {
     if (wanted.count(session) > 0) continue;
     return Obstacle{kDrain, absl::StrCat("session ", session.value() & 0xffff'ffff'ffffu, " has outlived its client"),
                     Awaited::kLapse};
@@ -180,11 +180,23 @@ void LiveSessions::Applied(const CoreEvent& event) {
   if (event.command == v1::EXPIRE_SESSION || event.command == v1::END_SESSION) sessions_.erase(event.session);
 }
 
+void LiveSessions::NoteTrusted(const World& world) {
+  for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
+    const client::ClientView* view = ClientAt(world, id);
+    if (view != nullptr && view->state == client::SessionState::kActive) trusted_.insert(view->session);
+  }
+}
+
+bool LiveSessions::IsInUse(const client::ClientView& client) const {
+  if (client.state == client::SessionState::kJeopardy) return trusted_.contains(client.session);
+  return client.state == client::SessionState::kActive;
+}
+
 // Replicas converge only when all clients have stopped writing.
 std::optional<Obstacle> FindObstacle(const World& world, const LiveSessions& sessions) {
   if (auto obstacle = FindReplicaObstacle(world)) return obstacle;
   if (auto obstacle = FindClientObstacle(world)) return obstacle;
-  if (auto obstacle = FindSessionObstacle(world, sessions.sessions())) return obstacle;
+  if (auto obstacle = FindSessionObstacle(world, sessions)) return obstacle;
   if (auto obstacle = FindZooKeeperObstacle(world)) return obstacle;
   if (auto obstacle = FindConvergenceObstacle(world)) return obstacle;
   return FindEventObstacle(world);
@@ -200,7 +212,7 @@ Duration DeadlineOf(Awaited awaited, const World& world) {
       // Replicas that have just started do not yet know how long the leases have grown.
       return SettlingTime(plan) + CatchUpTime(world) + std::max(LapseTime(world), timing.lease_max);
     case Awaited::kCatchUp:
-      return CatchUpTime(world) + LongestFaultTail(plan);
+      return CatchUpTime(world) + BacklogTime(world) + LongestFaultTail(plan);
     case Awaited::kWork:
     case Awaited::kEvents:
       return WorkTime(world);

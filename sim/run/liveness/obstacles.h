@@ -21,9 +21,16 @@ class LiveSessions {
   void Applied(const CoreEvent& event);
   const std::set<SessionId>& sessions() const { return sessions_; }
 
+  // Notes the sessions that their clients trust now. Leases may be too short for all clients to do so at the same time.
+  void NoteTrusted(const World& world);
+  void ForgetTrusted() { trusted_.clear(); }
+  // Returns whether the client trusts its session, or has been noted to do so and is in jeopardy again.
+  bool IsInUse(const client::ClientView& client) const;
+
  private:
   LogIndex upto_;  // every smaller index was seen
   std::set<SessionId> sessions_;
+  std::set<SessionId> trusted_;
 };
 
 inline constexpr std::string_view kMajority = "liveness.majority";

@@ -196,19 +196,30 @@ bool LivenessPhase::AwaitOpening() {
   return true;
 }
 
+void LivenessPhase::CountSettled() {
+  if (MayLackZooKeeper(world_)) reporter_->NotJudged("liveness.drain", "the cell may not serve ZooKeeper's clients");
+  for (const v1::Member& member : MasterOf(world_)->configuration->members()) {
+    if (IsAbandonedLearner(world_, member)) reporter_->NotJudged("liveness.progress", "a learner's pod has lost its volume");
+  }
+  for (ProcessId id = world_.replicas(); id < world_.processes(); ++id) {
+    const client::ClientView* const view = ClientAt(world_, id);
+    if (view == nullptr || view->state != client::SessionState::kJeopardy) continue;
+    reporter_->NotJudged("event.delivery", "a client is in jeopardy when the run has settled");
+  }
+  reporter_->Judged("liveness.drain");
+  reporter_->Judged("event.delivery");
+}
+
 bool LivenessPhase::Settle(const std::function<std::optional<Obstacle>()>& more) {
   left_.clear();
+  sessions_.ForgetTrusted();
   for (Time look = world_.now();; look += kLook) {
     if (!advance_(look)) return false;
+    sessions_.NoteTrusted(world_);
     std::optional<Obstacle> obstacle = FindObstacle(world_, sessions_);
     if (!obstacle && more != nullptr) obstacle = more();
     if (!obstacle) {
-      if (MayLackZooKeeper(world_)) reporter_->NotJudged("liveness.drain", "the cell may not serve ZooKeeper's clients");
-      for (const v1::Member& member : MasterOf(world_)->configuration->members()) {
-        if (IsAbandonedLearner(world_, member)) reporter_->NotJudged("liveness.progress", "a learner's pod has lost its volume");
-      }
-      reporter_->Judged("liveness.drain");
-      reporter_->Judged("event.delivery");
+      CountSettled();
       return true;
     }
     const auto [left, begins] = left_.try_emplace(obstacle->awaited);

@@ -72,6 +72,8 @@ class LivenessPhase : public Observer {
   Time DisksDoneAt() const;
   // Until a restored cell serves, or has had the time to.
   bool AwaitOpening();
+  // Counts the cases that a settled world has decided, and those that it leaves open.
+  void CountSettled();
   // Until nothing is in the way of a settled world and `more` finds nothing either.
   bool Settle(const std::function<std::optional<Obstacle>()>& more = nullptr);
   // Until a leader has to stay, and then for longer than any follower waits for one.
