@@ -93,21 +93,27 @@ void RefusalChecker::FollowLeader(const ProcessStep& step) {
 
 // A master counts the writes in flight against the limit of a small volume [ST-19]. A request that names an earlier epoch is
 // refused with WRONG_EPOCH, and is never in flight. That refusal does not answer a retransmission in the present epoch, which may
-// have queued behind the refused request.
+// have queued behind the refused request. Likewise, a retransmission is refused once its session is closing, while an earlier
+// copy stays in flight.
 void RefusalChecker::CollectForVolume(const ProcessStep& step) {
-  std::map<CommandId, uint64_t>& unanswered = leaders_[step.number].unanswered;
+  std::map<CommandId, Write>& unanswered = leaders_[step.number].unanswered;
   const auto* const request = Unwrapped(step.received.message).As<v1::Request>();
   if (request != nullptr && request->command().seq() != 0 && Epoch(request->epoch()) >= step.server->epoch) {
     const v1::Command& write = request->command();
-    unanswered[{write.session(), write.seq()}] = write.ByteSizeLong() + NodeBytesOf(write);
+    Write& known = unanswered[{write.session(), write.seq()}];
+    known = {.bytes = write.ByteSizeLong() + NodeBytesOf(write), .copies = known.copies + 1};
   }
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
     const v1::Code code = reply.outcome().code();
-    if (code != v1::WRONG_EPOCH) unanswered.erase({reply.session(), reply.outcome().seq()});
+    const auto answered = unanswered.find({reply.session(), reply.outcome().seq()});
+    if (answered != unanswered.end() && code != v1::WRONG_EPOCH) {
+      const bool refuses_session = (code == v1::SESSION_CLOSING || code == v1::SESSION_EXPIRED) && reply.applied_index() == 0;
+      if (!refuses_session || answered->second.copies == 1) unanswered.erase(answered);
+    }
     const uint32_t refused_client = code == v1::CELL_FULL ? requests_->ClientOf(SessionId(reply.session())) : 0;
     if (refused_client != 0) {
       uint64_t in_flight = 0;
-      for (const auto& [command, bytes] : unanswered) in_flight += bytes;
+      for (const auto& [command, write] : unanswered) in_flight += write.bytes;
       cell::Limits reduced = limits_;
       ClientRecord& record = requests_->Of(refused_client);
       for (auto& [id, call] : record.calls) {

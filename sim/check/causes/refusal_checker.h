@@ -54,6 +54,10 @@ class RefusalChecker {
     uint64_t seq = 0;
     friend auto operator<=>(const CommandId&, const CommandId&) = default;
   };
+  struct Write {
+    uint64_t bytes = 0;  // What it may add to the state.
+    int copies = 0;      // How often it has arrived.
+  };
   // One term in which a replica leads. Times are by that replica's clock.
   struct Leadership {
     Term term;
@@ -62,7 +66,7 @@ class RefusalChecker {
     std::map<uint32_t, Time> heard = {};            // When the leader last heard from each member.
     v1::Configuration configuration = {};           // The leader's configuration before the present step.
     LogIndex configured_at = {};                    // The entry that holds that configuration.
-    std::map<CommandId, uint64_t> unanswered = {};  // What each write that the leader has not answered may add to the state.
+    std::map<CommandId, Write> unanswered = {};     // The writes that the leader has received and not answered.
   };
 
   // Records which members a leader hears from.

@@ -50,30 +50,47 @@ TEST_F(RefusalCheckerTest, AcceptsOnlyTheCodeThatTheStateExplains) {
   EXPECT_EQ(Accepted(Ask(cell::BatchOf(session_, 2, {}, {set, set}))), "PARTS_OVERLAP");
 }
 
-TEST_F(RefusalCheckerTest, OnlyAWriteOfThePresentEpochFillsASmallVolume) {
-  const v1::Configuration configuration;
-  server_.configuration = &configuration;
-  server_.role = replica::Role::kLeader;
-  server_.epoch = Epoch(2);
-  settings_.volume_bytes = 8'192;
-  const auto refuse = [this](uint64_t seq, v1::Code code) {
+class FullVolumeTest : public RefusalCheckerTest {
+ protected:
+  // Returns whether CELL_FULL is accepted for a small write, after so many `copies` of a large one have arrived in `epoch`, and
+  // the last of them was refused with `code`. The present epoch is 2.
+  bool IsFullAfter(int copies, uint64_t epoch, v1::Code code) {
+    server_.configuration = &configuration_;
+    server_.role = replica::Role::kLeader;
+    server_.epoch = Epoch(2);
+    settings_.volume_bytes = 8'192;
+    checker_ = RefusalChecker(settings_, &requests_, &reporter_);
+    v1::Request large;
+    large.set_epoch(epoch);
+    *large.mutable_command() = cell::Set(session_, 2, 1, std::string(2'000, 'x'));
+    for (int copy = 0; copy < copies; ++copy) checker_.AfterReplicaStep(OfReplica(0, Arrival(2, large)));
+    Refuse(2, code);
+    const CallId call = Ask(cell::Set(session_, 3, 1, "a longer text"));
+    Refuse(3, v1::CELL_FULL);
+    return Accepted(call) == "CELL_FULL";
+  }
+
+ private:
+  void Refuse(uint64_t seq, v1::Code code) {
     v1::Reply& reply = out().Send<v1::Reply>(ConnId(2));
     reply.set_session(session_);
     reply.mutable_outcome()->set_seq(seq);
     reply.mutable_outcome()->set_code(code);
     checker_.AfterReplicaStep(OfReplica(0));
-  };
-  for (const uint64_t epoch : {1, 2}) {
-    checker_ = RefusalChecker(settings_, &requests_, &reporter_);
-    v1::Request large;
-    large.set_epoch(epoch);
-    *large.mutable_command() = cell::Set(session_, 2, 1, std::string(2'000, 'x'));
-    checker_.AfterReplicaStep(OfReplica(0, Arrival(2, large)));
-    refuse(2, v1::WRONG_EPOCH);
-    const CallId call = Ask(cell::Set(session_, 3, 1, "a longer text"));
-    refuse(3, v1::CELL_FULL);
-    EXPECT_EQ(Accepted(call), epoch == 2 ? "CELL_FULL" : "");
   }
+
+  const v1::Configuration configuration_;
+};
+
+TEST_F(FullVolumeTest, OnlyAWriteOfThePresentEpochFillsIt) {
+  EXPECT_FALSE(IsFullAfter(/*copies=*/1, /*epoch=*/1, v1::WRONG_EPOCH));
+  EXPECT_TRUE(IsFullAfter(/*copies=*/1, /*epoch=*/2, v1::WRONG_EPOCH));
+}
+
+TEST_F(FullVolumeTest, AWriteOfAClosingSessionFillsItOnlyIfAnEarlierCopyHasArrived) {
+  EXPECT_TRUE(IsFullAfter(/*copies=*/2, /*epoch=*/2, v1::SESSION_CLOSING));
+  EXPECT_FALSE(IsFullAfter(/*copies=*/1, /*epoch=*/2, v1::SESSION_CLOSING));
+  EXPECT_FALSE(IsFullAfter(/*copies=*/2, /*epoch=*/2, v1::UNSUPPORTED));
 }
 
 TEST_F(RefusalCheckerTest, AMoveWaitsForTheListOnlyIfAllFoundersMayHaveMovedBesideAMemberThatHasJoined) {
