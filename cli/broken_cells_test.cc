@@ -77,7 +77,7 @@ struct FakeCell {
   std::vector<std::string> asked = {"h:2"};  // the user knows one follower
 };
 
-// Evaluates `METRIC == N`, `METRIC > N` and `METRIC - time() < DAYS * 86400` on a page of metrics. Other conditions never hold.
+// Evaluates `METRIC == N`, `METRIC > N` and `METRIC - time() < 0` on a page of metrics. Other conditions never hold.
 bool ConditionHolds(const std::string& condition, const std::string& page) {
   if (const size_t unless = condition.find(" unless "); unless != std::string::npos)
     return ConditionHolds(condition.substr(0, unless), page) && !ConditionHolds(condition.substr(unless + 8), page);
@@ -85,7 +85,7 @@ bool ConditionHolds(const std::string& condition, const std::string& page) {
   const size_t line = page.find("\n" + words[0].substr(0, words[0].find('{')) + "{");
   if (line == std::string::npos || words.size() < 3) return false;
   const double value = std::stod(page.substr(page.find("} ", line) + 2));
-  if (words[2] == "time()") return value < static_cast<double>(InDays(std::stoi(words.at(4))));
+  if (words[2] == "time()") return words.at(4) == "0" && value < static_cast<double>(InDays(0));
   double bound = 0;
   return absl::SimpleAtod(words[2], &bound) && ((words[1] == "==" && value == bound) || (words[1] == ">" && value > bound));
 }
@@ -186,6 +186,18 @@ const BrokenCell kBrokenCells[] = {
      "other_founders no replica serves as master: replica 3 will not found a cell, because another replica has different "
      "--members or --operators",
      "(other_founders)", "different --members", "BramahReplicaNotReady"},
+    {"a certificate for a week is new",
+     [](FakeCell& c) {
+       c.third().mutable_tls()->set_begin_s(InDays(0));
+       c.third().mutable_tls()->set_end_s(InDays(7));
+     },
+     "", "", "", ""},
+    {"a certificate for a week is in its last day",
+     [](FakeCell& c) {
+       c.third().mutable_tls()->set_begin_s(InDays(-6));
+       c.third().mutable_tls()->set_end_s(InDays(1));
+     },
+     "ends_soon", "ends_soon", "", "BramahCertificateEnds"},
     {"a certificate expires soon", [](FakeCell& c) { c.third().mutable_tls()->set_end_s(InDays(2)); }, "ends_soon", "ends_soon",
      "", "BramahCertificateEnds"},
     {"a certificate has expired", [](FakeCell& c) { c.third().mutable_tls()->set_end_s(InDays(-2)); }, "ended", "ended",

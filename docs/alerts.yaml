@@ -45,9 +45,9 @@ groups:
           summary: The disk of replica {{ $labels.replica }} of cell {{ $labels.cell }} is nearly full.
           description: Free disk space, but not in the data directory. A replica with a full disk waits and resumes automatically.
       - alert: BramahCertificateEnds
-        expr: bramah_certificate_end_timestamp_seconds - time() < 14 * 86400
+        expr: bramah_certificate_due_timestamp_seconds - time() < 0
         annotations:
-          summary: The certificate chain of replica {{ $labels.replica }} of cell {{ $labels.cell }} expires in less than 14 days.
+          summary: The certificate chain of replica {{ $labels.replica }} of cell {{ $labels.cell }} is due for renewal.
           description: Run `bramah cert replica CA --id {{ $labels.replica }} --out DIR --renew` and copy DIR to the replica.
       - alert: BramahCertificateFilesRejected
         expr: bramah_certificate_files_rejected == 1

@@ -1,4 +1,4 @@
-# Prometheus alerting rules; see docs/daemons.md for the setup.
+# Prometheus alerting rules; see docs/metrics.md for the setup.
 groups:
   - name: bramah-daemons
     rules:
@@ -15,9 +15,9 @@ groups:
           summary: The daemon at {{ $labels.instance }} makes no progress.
           description: Its /readyz endpoint reports the reason.
       - alert: BramahDaemonCertificateEnds
-        expr: bramah_daemon_certificate_end_timestamp_seconds - time() < 14 * 86400
+        expr: bramah_daemon_certificate_due_timestamp_seconds - time() < 0
         annotations:
-          summary: The certificate chain in {{ $labels.directory }} at {{ $labels.instance }} expires in less than 14 days.
+          summary: The certificate chain in {{ $labels.directory }} at {{ $labels.instance }} is due for renewal.
           description: Renew it with `bramah cert principal --renew` or `bramah cert proxy --renew`.
       - alert: BramahDnsLostAccess
         expr: delta(bramah_dns_unreadable[1h]) > 0

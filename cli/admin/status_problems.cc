@@ -12,15 +12,15 @@
 namespace bramah::cli {
 namespace {
 
-constexpr int64_t kExpiryNoticeDays = 30;
+constexpr std::chrono::days kExpiryNotice(30);
 constexpr uint64_t kDiskHangsSeconds = 5;
 
 void AddTlsProblems(const v1::StatusReply& reply, std::chrono::system_clock::time_point now, std::vector<CellProblem>& problems) {
   if (!reply.has_tls()) return;
   const std::string replica = "replica " + std::to_string(reply.member());
   const v1::TlsState& tls = reply.tls();
-  if (const int64_t days = DaysLeft(tls.end_s(), now); days < kExpiryNoticeDays) {
-    problems.push_back({days < 0 ? "ended" : "ends_soon",
+  if (now > ValidityOf(tls).NoticeAt(kExpiryNotice)) {
+    problems.push_back({DaysLeft(tls.end_s(), now) < 0 ? "ended" : "ends_soon",
                         {replica + ": its " + ExpiringPart(tls) + " " + EndText(tls.end_s(), now), "renew it"}});
   }
   if (tls.problem().empty()) return;
@@ -30,14 +30,24 @@ void AddTlsProblems(const v1::StatusReply& reply, std::chrono::system_clock::tim
   problems.push_back({"files_not_used", {replica + ": has not loaded its new files: " + unused.cause, unused.remedy}});
 }
 
+ptrdiff_t CountVoters(const std::vector<v1::Member>& members) {
+  return std::count_if(members.begin(), members.end(), [](const v1::Member& m) { return m.seat() != v1::SEAT_LEARNER; });
+}
+
+bool LacksQuorum(const CellSurvey& survey) {
+  const ptrdiff_t silent = CountVoters(survey.silent);
+  return silent > 0 && 2 * silent >= CountVoters(survey.members);
+}
+
 }  // namespace
 
 std::vector<CellProblem> StatusProblems(const CellSurvey& survey, std::chrono::system_clock::time_point now) {
   std::vector<CellProblem> problems = survey.problems;
+  const std::string if_lost = LacksQuorum(survey) ? "\"Permanent loss of quorum\" in docs/replicas.md" : "'bramah members replace'";
   for (const v1::Member& member : survey.silent) {
     problems.push_back({"unreachable",
                         {"replica " + std::to_string(member.id()) + " is unreachable at " + Escaped(member.endpoint()),
-                         "check its process and its log, or see 'bramah members replace'"}});
+                         "check its process and its log, or see " + if_lost}});
   }
   for (const net_real::ReplicaStatus& replica : survey.status.replicas) {
     if (!replica.unresolved.empty()) problems.push_back({"unknown_host", Problem::FromLine(replica.unresolved)});
@@ -78,12 +88,9 @@ std::optional<Failure> WhyNotServing(const CellSurvey& survey) {
   };
   if (status.phase == "recovering")
     return no_master(" yet: replica " + std::to_string(status.master) + " is taking over", "wait for it");
-  const auto voters = [](const std::vector<v1::Member>& members) {
-    return std::count_if(members.begin(), members.end(), [](const v1::Member& m) { return m.seat() != v1::SEAT_LEARNER; });
-  };
-  const auto all = voters(survey.members);
-  const auto silent = voters(survey.silent);
-  if (silent > 0 && 2 * silent >= all) {
+  const ptrdiff_t all = CountVoters(survey.members);
+  const ptrdiff_t silent = CountVoters(survey.silent);
+  if (LacksQuorum(survey)) {
     return no_master(": " + std::to_string(silent) + " of " + std::to_string(all) + " members are unreachable",
                      "start a majority of the replicas");
   }

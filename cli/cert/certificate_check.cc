@@ -18,7 +18,6 @@ namespace {
 using net_real::ReplicaStatus;
 using std::chrono::system_clock;
 
-constexpr int64_t kRenewalDays = 14;  // with less left a certificate has to be renewed before anything else
 constexpr size_t kDigestShown = 8;
 
 // "replica 1", "replicas 1, 2 and 5".
@@ -121,20 +120,22 @@ class CertificateJudge {
 
   void JudgeEnds() {
     for (const auto& [id, state] : states_) {
-      JudgeEnd(ReplicasText({id}) + "'s " + ExpiringPart(*state) + " ", state->end_s(),
+      JudgeEnd(ReplicasText({id}) + "'s " + ExpiringPart(*state) + " ", ValidityOf(*state),
                HasExternalCa(*state) ? "renew the one that the replica's log names"
                                      : "renew it: bramah cert replica CA --id " + std::to_string(id) + " --out DIR --renew");
     }
     if (user_ == nullptr) return;
-    const int64_t end = std::chrono::floor<std::chrono::seconds>(user_->self.end.time_since_epoch()).count();
+    const net_real::Validity validity = user_->self.validity();
     const std::string& issuer = user_->self.expiring_issuer;
-    if (!issuer.empty()) return JudgeEnd("the CA " + issuer + " in your certificate's chain ", end, "renew that CA");
-    JudgeEnd("your certificate ", end, "renew it: bramah cert principal CA NAME --out DIR --renew");
+    if (!issuer.empty()) return JudgeEnd("the CA " + issuer + " in your certificate's chain ", validity, "renew that CA");
+    JudgeEnd("your certificate ", validity, "renew it: bramah cert principal CA NAME --out DIR --renew");
   }
 
-  void JudgeEnd(const std::string& whose, int64_t end_s, const std::string& remedy) {
-    const int64_t days = DaysLeft(end_s, now_);
-    if (days < kRenewalDays) Add(days < 0 ? "ended" : "ends_soon", whose + EndText(end_s, now_), remedy);
+  // A certificate that is due has to be renewed before anything else.
+  void JudgeEnd(const std::string& whose, const net_real::Validity& validity, const std::string& remedy) {
+    if (now_ <= validity.NoticeAt(net_real::kRenewalNotice)) return;
+    const int64_t end_s = system_clock::to_time_t(validity.end);
+    Add(DaysLeft(end_s, now_) < 0 ? "ended" : "ends_soon", whose + EndText(end_s, now_), remedy);
   }
 
   void JudgeFiles() {
@@ -148,7 +149,7 @@ class CertificateJudge {
 
   void JudgeProxies() {
     for (const auto& [name, state] : proxies_) {
-      JudgeEnd(name + "'s certificate ", state->end_s(), "renew it: bramah cert proxy CA NAME --out DIR --renew");
+      JudgeEnd(name + "'s certificate ", ValidityOf(*state), "renew it: bramah cert proxy CA NAME --out DIR --renew");
       JudgeFilesOf(name, state->problem());
       if (state->mode().empty()) {
         Add("not_reported", name + " does not report its CAs and revocations", "upgrade it", /*blocks=*/false);

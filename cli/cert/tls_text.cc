@@ -36,6 +36,10 @@ int64_t DaysLeft(int64_t end_s, system_clock::time_point now) {
   return std::chrono::floor<std::chrono::days>(left).count();
 }
 
+net_real::Validity ValidityOf(const v1::TlsState& tls) {
+  return {.begin = TimeOfSeconds(tls.begin_s()), .end = TimeOfSeconds(tls.end_s())};
+}
+
 std::string EndText(int64_t end_s, system_clock::time_point now) {
   const int64_t days = DaysLeft(end_s, now);
   if (days < 0) return "has expired";

@@ -9,6 +9,7 @@
 
 #include "core/wire/wire.pb.h"
 #include "net_real/query/status.h"
+#include "net_real/tls/validity.h"
 #include "nlohmann/json.hpp"
 
 namespace bramah::cli {
@@ -16,6 +17,8 @@ namespace bramah::cli {
 // Both take any number of seconds since 1970 that a replica may say. Whole days until then, negative ones if it is over.
 std::chrono::system_clock::time_point TimeOfSeconds(int64_t seconds);
 int64_t DaysLeft(int64_t end_s, std::chrono::system_clock::time_point now);
+// The period in which the certificate that expires first in a replica's or a proxy's chain is valid.
+net_real::Validity ValidityOf(const v1::TlsState& tls);
 // "ends in 12 days", "has ended".
 std::string EndText(int64_t end_s, std::chrono::system_clock::time_point now);
 

@@ -51,16 +51,16 @@ void Daemon::WatchCertificate(const std::string& directory, bool of_proxy) {
 
 // A proxy's listener warns by itself.
 void Daemon::LookAtCertificates() {
-  constexpr std::chrono::days kNotice(14);
   constexpr Duration kWarnEvery = 24 * 3600 * kSecond;
   const Time now = net_real::Now();
   const bool may_warn = certificates_warned_at_ == kNever || now - certificates_warned_at_ >= kWarnEvery;
   for (auto& [directory, files] : certificates_) {
     files.Refresh(now);
     const net_real::TlsIdentity& self = files.current().self;
-    if (!may_warn || !self.proxy.empty() || std::chrono::system_clock::now() + kNotice < self.end) continue;
+    const bool is_due = std::chrono::system_clock::now() > self.validity().NoticeAt(net_real::kRenewalNotice);
+    if (!may_warn || !self.proxy.empty() || !is_due) continue;
     certificates_warned_at_ = now;
-    Warn({"the certificate chain in " + OneLine(directory) + " expires in less than 14 days",
+    Warn({"the certificate chain in " + OneLine(directory) + " " + self.validity().NoticeText(net_real::kRenewalNotice),
           "renew it with 'bramah cert principal --renew'"});
   }
 }
@@ -124,11 +124,16 @@ void Daemon::Measure() {
   list.Counter("bramah_daemon_warnings_total", "Warnings, including those that the rate limit kept out of the log")
       .Value(warnings_);
   if (!certificates_.empty()) {
+    const auto add_times = [&](std::chrono::days notice) {
+      for (const auto& [directory, files] : certificates_) {
+        const std::time_t at = std::chrono::system_clock::to_time_t(files.current().self.validity().NoticeAt(notice));
+        list.Value(static_cast<uint64_t>(std::max<std::time_t>(at, 0)), {{"directory", directory}});
+      }
+    };
     list.Gauge("bramah_daemon_certificate_end_timestamp_seconds", "Earliest expiry in the certificate chain, in Unix time");
-    for (const auto& [directory, files] : certificates_) {
-      const std::time_t end = std::chrono::system_clock::to_time_t(files.current().self.end);
-      list.Value(static_cast<uint64_t>(std::max<std::time_t>(end, 0)), {{"directory", directory}});
-    }
+    add_times(std::chrono::days(0));
+    list.Gauge("bramah_daemon_certificate_due_timestamp_seconds", "When the certificate chain is due for renewal, in Unix time");
+    add_times(net_real::kRenewalNotice);
   }
   measure_(list);
   const std::lock_guard lock(mutex_);

@@ -176,7 +176,7 @@ TEST_F(TlsCellTest, NewFilesAreUsedUnlessTheyAreWrongAndStatusSaysSo) {
   ASSERT_TRUE(WaitFor([&] { return Status()["replicas"][0]["tls"]["problem"] == problem; }));
   EXPECT_NE(Run({"status"}).out.find("replica 1: has not loaded its new files: " + problem + "\n"), std::string::npos);
   EXPECT_EQ(Run({"put", "/ls/solo/a", "1"}).code, 0);
-  Write(scratch_ + "/tls-1/self.pem", authority_.Issue({"solo", 1, ""}, -kOneDay, 10 * kOneDay));
+  Write(scratch_ + "/tls-1/self.pem", authority_.Issue({"solo", 1, ""}, -80 * kOneDay, 10 * kOneDay));
   ASSERT_TRUE(WaitFor([&] { return Status()["replicas"][0]["tls"]["problem"].is_null(); }));
   EXPECT_EQ(Status()["replicas"][0]["tls"]["days_left"], 9);
   EXPECT_NE(Run({"status"}).out.find("replica 1: its certificate expires in 9 days; renew it\n"), std::string::npos);

@@ -9,6 +9,7 @@
 #include "bramah/internal/command_line/text.h"
 #include "cli/base/standing_text.h"
 #include "cli/daemon/metric_list.h"
+#include "net_real/tls/validity.h"
 
 namespace bramah::cli {
 namespace {
@@ -88,6 +89,11 @@ void AddConnections(const ReplicaMetrics& own, MetricList& list) {
   if (!status.has_tls()) return;
   list.Gauge("bramah_certificate_end_timestamp_seconds", "Earliest expiry in this replica's certificate chain, in Unix time")
       .Value(static_cast<double>(status.tls().end_s()));
+  using std::chrono::system_clock;
+  const net_real::Validity validity{.begin = system_clock::from_time_t(status.tls().begin_s()),
+                                    .end = system_clock::from_time_t(status.tls().end_s())};
+  list.Gauge("bramah_certificate_due_timestamp_seconds", "When this replica's certificate chain is due for renewal, in Unix time")
+      .Value(static_cast<double>(system_clock::to_time_t(validity.NoticeAt(net_real::kRenewalNotice))));
   list.Gauge("bramah_certificate_files_rejected", "1 if new certificate files are not fully in use, or revoke this replica")
       .Value(uint64_t{!status.tls().problem().empty()});
 }

@@ -71,6 +71,7 @@ void ServerTls::Leave(ConnId conn) {
 
 void ServerTls::EnterProxy(ConnId conn, const TlsIdentity& proxy) {
   proxies_[conn].set_name(proxy.proxy);
+  proxies_[conn].mutable_tls()->set_begin_s(SecondsOf(proxy.begin));
   proxies_[conn].mutable_tls()->set_end_s(SecondsOf(proxy.end));
 }
 
@@ -89,20 +90,21 @@ void ServerTls::Look(system_clock::time_point now) {
 }
 
 void ServerTls::WarnOfEnd(system_clock::time_point now) {
-  const system_clock::time_point end = directory_.current().self.end;
+  const Validity validity = directory_.current().self.validity();
+  const system_clock::time_point end = validity.end;
   std::optional<int64_t> step;
   if (now > end) {
     step = -1 - std::chrono::floor<std::chrono::hours>(now - end).count();
   } else {
     for (const int64_t days : kWarnDays) {
-      if (!step.has_value() && now > end - std::chrono::days(days)) step = days;
+      if (!step.has_value() && now > validity.NoticeAt(std::chrono::days(days))) step = days;
     }
   }
   if (std::exchange(warned_, step) == step || !step.has_value()) return;
   const std::string& issuer = directory_.current().self.expiring_issuer;
   const std::string whose = self().proxy.empty() ? "this replica's" : "this proxy's";
   const std::string what = issuer.empty() ? whose + " certificate" : "the CA " + issuer + " in " + whose + " chain";
-  if (*step > 0) return tell_("warning: " + what + " expires in less than " + std::to_string(*step) + " days; renew it");
+  if (*step > 0) return tell_("warning: " + what + " " + validity.NoticeText(std::chrono::days(*step)) + "; renew it");
   tell_("error: " + what + " has expired; renew it: clients refuse it, and so do replicas" +
         (issuer.empty() ? " without a grace period" : ""));
 }
@@ -130,6 +132,7 @@ std::string ServerTls::JudgePlaintext(bool dialled) const {
 void ServerTls::Report(v1::TlsState* state, ConnId asker) const {
   const TlsSetup& setup = directory_.current();
   state->set_mode(NameOf(setup.mode));
+  state->set_begin_s(SecondsOf(setup.self.begin));
   state->set_end_s(SecondsOf(setup.self.end));
   state->set_problem(directory_.problem());
   state->set_authority(setup.authority);

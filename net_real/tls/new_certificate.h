@@ -8,13 +8,9 @@
 
 #include "net_real/tls/openssl_ptr.h"
 #include "net_real/tls/tls_name.h"
+#include "net_real/tls/validity.h"
 
 namespace bramah::net_real {
-
-struct Validity {
-  std::chrono::system_clock::time_point begin;
-  std::chrono::system_clock::time_point end;  // its last second
-};
 
 // ECDSA on the curve P-256. Null if OpenSSL could not, here and below: it has no memory or no random numbers.
 KeyPtr NewKey();

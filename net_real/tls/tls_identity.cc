@@ -19,6 +19,7 @@ TlsIdentity IdentityOf(const X509* certificate) {
   TlsIdentity nobody;
   nobody.serial = SerialOf(certificate);
   nobody.end = EndOf(certificate).value_or(system_clock::time_point::min());
+  nobody.begin = BeginOf(certificate).value_or(system_clock::time_point());
   TlsIdentity found = nobody;
   for (const std::string& uri : UrisOf(certificate)) {
     if (!absl::StartsWithIgnoreCase(uri, "bramah:")) continue;
@@ -45,6 +46,7 @@ TlsIdentity IdentityOfChain(const STACK_OF(X509)* chain) {
     identity.issuers_end = std::min(identity.issuers_end, end);
     if (end >= identity.end) continue;
     identity.end = end;
+    identity.begin = BeginOf(issuer).value_or(std::chrono::system_clock::time_point());
     identity.expiring_issuer = absl::CHexEscape(NameOfCa(issuer));
   }
   return identity;

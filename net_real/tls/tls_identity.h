@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/api/proven.h"
+#include "net_real/tls/validity.h"
 
 namespace bramah::net_real {
 
@@ -20,6 +21,7 @@ struct TlsIdentity {
   std::string principal;
   std::string serial;     // as SerialOf has it
   std::chrono::system_clock::time_point end;  // the last second of the whole chain; if unreadable, the beginning of time
+  std::chrono::system_clock::time_point begin;  // the first second of the certificate that expires at `end`
 
   // These are known only of a chain.
   std::string authority;  // the SHA-256 of the trusted CA at its top
@@ -27,6 +29,7 @@ struct TlsIdentity {
   std::string expiring_issuer;  // the printable name of the CA that expires before the certificate; empty: none does
   std::string proxy;            // its name, if it is one
 
+  Validity validity() const { return {.begin = begin, .end = end}; }
   bool IsIn(const std::string& cell) const;
   // Whether it is valid for every replica of its cell.
   bool is_any_replica() const { return replica == kAnyReplica.value(); }
