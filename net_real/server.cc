@@ -18,6 +18,7 @@
 #include "net_real/base/endpoint.h"
 #include "net_real/base/loop_question.h"
 #include "net_real/base/warning_limiter.h"
+#include "net_real/disk/access.h"
 #include "net_real/disk/directory.h"
 #include "net_real/disk/lane.h"
 #include "net_real/node.h"
@@ -265,10 +266,12 @@ class RealServer::Host : public Node {
     if (result.lane == Lane::kLog && result.syncing > 0) log_syncs_.Observe(static_cast<double>(result.syncing) / kSecond);
     if (!result.ok) {
       disk_error_ = result.what;
+      denied_file_ = result.denied;
       Feed(DiskFailed{result.lane, result.ticket, result.failed_op, result.error});
       return;
     }
     disk_error_.clear();  // a failure that was survived explains no later halt
+    denied_file_.reset();
     Complete(result.lane, result.ticket);
     Feed(DiskDone{result.lane, result.ticket, result.reads});
   }
@@ -366,6 +369,8 @@ class RealServer::Host : public Node {
   }
 
   void OnHalt(const Effects::HaltOp& halt) override {
+    if (halt.why == HaltReason::kDiskFailure && denied_file_.has_value())
+      return Fail(AccessDenied(options_.directory, *denied_file_));
     Fail(FailureOfHalt(halt.why, halt.detail, options_.directory, disk_error_));
   }
 
@@ -396,6 +401,7 @@ class RealServer::Host : public Node {
   prometheus::Histogram failovers_{kFailoverSeconds};
   LoopQuestion<ReplicaMetrics> metrics_{io_, [this] { return Measure(); }};
   std::string disk_error_;
+  std::optional<std::string> denied_file_;  // The file of that error, if the permission was missing.
   std::optional<Failure> failure_;
   std::array<std::vector<FileOp>, kLaneCount> in_flight_;
   std::array<std::unique_ptr<LaneThread>, kLaneCount> lanes_;  // last: their threads post to io_ and use directory_

@@ -15,16 +15,19 @@
 #include <utility>
 
 #include "net_real/base/permissions.h"
+#include "net_real/disk/access.h"
 
 namespace bramah::net_real {
 namespace {
 
 Failure CannotUse(const std::string& path, int error) {
+  if (error == EACCES) return AccessDenied(path, "");
   return {kExitDirectory, "bad_directory", "cannot use data directory " + path + ": " + std::strerror(error),
           "pass a --dir whose parent exists and that this user may write"};
 }
 
 Failure CannotList(const std::string& path, const std::string& what, int error) {
+  if (error == EACCES) return AccessDenied(path, "");
   const bool lack = error == EMFILE || error == ENFILE || error == ENOMEM;
   return {kExitDirectory, "unreadable_directory",
           "cannot determine which files " + path + " holds: " + what + ": " + std::strerror(error) + ", and nothing was changed",
@@ -132,6 +135,7 @@ std::optional<Failure> Directory::Open(const std::string& path) {
 std::optional<Failure> Directory::OpenToRead(const std::string& path) {
   Directory opened;
   opened.fd_ = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (opened.fd_ < 0 && errno == EACCES) return AccessDenied(path, "");
   if (opened.fd_ < 0) {
     return Failure{kExitDirectory, "bad_directory", "cannot read data directory " + path + ": " + std::strerror(errno),
                    "pass a replica's --dir, as a user who may read it"};

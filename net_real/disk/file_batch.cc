@@ -84,6 +84,7 @@ BatchResult FileRunner::Run(const Batch& batch) {
     result.failed_op = static_cast<uint16_t>(i);
     result.error = Classify(op.kind, error);
     result.what = std::string(OpName(op.kind)) + " " + FileName(op.file) + ": " + std::strerror(error);
+    if (error == EACCES) result.denied = FileName(op.file);
     break;
   }
   return result;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,6 +30,7 @@ struct BatchResult {
   uint16_t failed_op = 0;  // if !ok: operations before it are done, it and later ones unknown
   DiskError error = DiskError::kWriteIo;
   std::string what;  // if !ok: operation, file and the system's words
+  std::optional<std::string> denied;  // if it failed for lack of permission: the file's name
   Duration syncing = 0;     // what its syncs of contents took
   std::vector<Blob> reads;  // nobody else holds them, so they may go to another thread
 };

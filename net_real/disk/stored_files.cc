@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "net_real/disk/access.h"
 #include "net_real/disk/directory.h"
 #include "net_real/disk/file_batch.h"
 
@@ -34,10 +35,8 @@ std::optional<Failure> ReadStoredFiles(const std::string& path, StoredFiles* fou
   BatchResult result = runner.Run({Lane::kBulk, 1, ops});
   // A replica that has started meanwhile has changed them.
   if (std::optional<Failure> failure = directory.FindUser(path)) return failure;
-  if (!result.ok) {
-    return Failure{kExitIo, "io", "cannot inspect " + path + ": " + result.what,
-                   "check the disk, and that this user may read the files"};
-  }
+  if (result.denied.has_value()) return AccessDenied(path, *result.denied);
+  if (!result.ok) return Failure{kExitIo, "io", "cannot inspect " + path + ": " + result.what, "check the disk"};
   *found = {directory.List(), std::move(result.reads)};
   return std::nullopt;
 }

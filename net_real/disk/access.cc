@@ -1,0 +1,27 @@
+#include "net_real/disk/access.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "absl/strings/str_cat.h"
+
+namespace bramah::net_real {
+
+// Users are given by number, because looking up a name may ask a server.
+Failure AccessDenied(const std::string& directory, const std::string& file) {
+  struct stat info {};
+  std::string path = directory + "/" + file;
+  if (file.empty() || stat(path.c_str(), &info) != 0) path = directory;
+  Failure failure{kExitDirectory, "bad_directory", "cannot use " + path + ": Permission denied", ""};
+  if (stat(path.c_str(), &info) != 0) {
+    failure.remedy = "pass a directory whose parent this user may enter and write";
+  } else if (info.st_uid == geteuid()) {
+    failure.remedy = "give its owner access with 'chmod -R u+rwX' on " + directory;
+  } else {
+    absl::StrAppend(&failure.cause, ", because it belongs to user ", info.st_uid, " and this process runs as user ", geteuid());
+    failure.remedy = absl::StrCat("run this as its owner, or use 'chown -R ", geteuid(), "' on ", directory);
+  }
+  return failure;
+}
+
+}  // namespace bramah::net_real
