@@ -60,6 +60,40 @@ TEST_F(AclTest, NobodyLocksEverybodyOutUnasked) {
   EXPECT_EQ(As("ann", {"acl", "/ls/demo/f", "--change", "everyone"}).code, 77);
 }
 
+TEST_F(AclTest, NoWayToChangeAListLocksItsWriterOutUnlessForced) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1", "--", "--operators", "ann,carol"}));
+  const std::string list = "/ls/demo/acl/operators";
+  const std::string before = As("ann", {"cat", list}).out;
+  const auto expect_refused = [&](const std::vector<std::string>& args, const std::string& input) {
+    const Finished run = As("ann", args, input);
+    EXPECT_EQ(run.code, 75) << args[0] << " " << args.back() << input;
+    EXPECT_EQ(run.err.find("bramah: locked_out: you, 'ann', would no longer be listed in " + list), 0U) << run.err;
+    EXPECT_EQ(As("ann", {"cat", list}).out, before);
+  };
+  for (const std::string slip : {"ann,carol", "ann;carol", "Ann carol", "an carol", "\"ann\" carol", "carol", ""}) {
+    expect_refused({"put", list, slip}, "");
+    expect_refused({"put", list}, slip);
+    if (!slip.empty()) expect_refused({"batch"}, "put " + list + " " + slip + "\n");
+  }
+  expect_refused({"rm", list}, "");
+  expect_refused({"rm", "--recursive", "/ls/demo/acl"}, "");
+  expect_refused({"batch"}, "rm " + list + "\n");
+  EXPECT_EQ(As("eve", {"put", list, "bob"}).code, 77);
+  EXPECT_EQ(As("ann", {"put", list, "ann bob"}).code, 0);
+  EXPECT_EQ(As("ann", {"put", list, "bob", "--force"}).code, 0);
+  EXPECT_EQ(As("ann", {"put", list, "ann"}).code, 77);
+}
+
+TEST_F(AclTest, AWriterWhoCanUndoItMayLeaveAList) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1", "--", "--operators", "ann"}));
+  const std::string list = "/ls/demo/acl/team";
+  for (const char* const writers : {"operators", "team"}) {
+    ASSERT_EQ(As("ann", {"put", list, "ann bob"}).code, 0);
+    ASSERT_EQ(As("ann", {"acl", list, "--write", writers}).code, 0);
+    EXPECT_EQ(As("ann", {"put", list, "bob"}).code, 0) << writers;
+  }
+}
+
 TEST_F(AclTest, WhoHandsANodeOverIsToldSo) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
   ASSERT_EQ(Run({"create", "--dir", "/ls/demo/acl"}).code, 0);

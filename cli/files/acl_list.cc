@@ -4,14 +4,24 @@
 
 #include "absl/strings/str_split.h"
 #include "bramah/internal/command_line/text.h"
+#include "core/lock/acl.h"
 #include "net_real/base/words.h"
 
 namespace bramah::cli {
 namespace {
 
+bool IsAclFile(std::string_view path) { return path.starts_with("/acl/") && path.rfind('/') == path.find('/', 1); }
+
 std::vector<std::string> PrincipalsIn(std::string_view path, std::string_view contents) {
-  if (!path.starts_with("/acl/") || path.rfind('/') != path.find('/', 1)) return {};
+  if (!IsAclFile(path)) return {};
   return absl::StrSplit(std::string(contents), absl::ByAnyChar(" \t\r\n"), absl::SkipEmpty());
+}
+
+// A list that the caller may not read counts as one that lacks the caller.
+bool AclAdmitsCaller(const Context& context, Session& session, const std::string& cell, const std::string& acl) {
+  if (acl == lock::kEveryone || acl == lock::kNobody) return acl == lock::kEveryone;
+  const absl::StatusOr<File> list = session.Read(FormatGlobalName(cell, "/acl/" + acl));
+  return list.ok() && lock::Lists(list->contents, context.principal);
 }
 
 }  // namespace
@@ -25,6 +35,21 @@ std::optional<Failure> RefuseAclComment(std::string_view path, std::string_view 
                    "remove the comment, or add --force"};
   }
   return std::nullopt;
+}
+
+std::optional<Failure> RefuseLockOut(const Context& context, Session& session, const GlobalName& list,
+                                     const std::optional<std::string>& contents) {
+  if (!IsAclFile(list.path) || lock::Lists(contents.value_or(""), context.principal)) return std::nullopt;
+  const std::string acl(BaseName(list.path));
+  const std::string name = FormatGlobalName(list.cell, list.path);
+  // A list is put back by a write to its file or, once that is removed, to its directory.
+  const absl::StatusOr<Stat> guard = session.GetStat(contents.has_value() ? name : FormatGlobalName(list.cell, "/acl"));
+  if (!guard.ok() || guard->acl.write != acl || !AclAdmitsCaller(context, session, list.cell, acl)) return std::nullopt;
+  if (guard->acl.change != acl && AclAdmitsCaller(context, session, list.cell, guard->acl.change)) return std::nullopt;
+  const bool has_joined_names = !FindJoinedNames(list.path, contents.value_or("")).empty();
+  return Failure{net_real::kExitConflict, "locked_out",
+                 "you, '" + Escaped(context.principal) + "', would no longer be listed in " + name + ", and could not undo that",
+                 std::string(has_joined_names ? "separate the names with spaces" : "keep your name in the list") + ", or add --force"};
 }
 
 std::string FindJoinedNames(std::string_view path, std::string_view contents) {
@@ -43,7 +68,7 @@ void WarnOfAclList(const Context& context, std::string_view path, std::string_vi
 }
 
 void AddAclForceFlag(CLI::App& verb, bool& force) {
-  verb.add_flag("--force", force, "Write an ACL even if it seems to have a comment");
+  verb.add_flag("--force", force, "Write an ACL even if it seems to have a comment, or locks you out");
 }
 
 }  // namespace bramah::cli

@@ -44,6 +44,8 @@ std::vector<const BatchLine*> AllOf(const BatchScript& script) {
 Failure WithHint(Failure failure, const BatchScript& script) {
   for (const BatchLine* line : AllOf(script)) {
     const bool hint = failure.code == "not_found" && !line->quoted && failure.cause.starts_with(Where(*line));
+    const bool removes = line->part.kind() == v1::DELETE && failure.cause.starts_with(Where(*line));
+    if (failure.code == "not_found" && removes) failure.remedy = "check the path";
     if (hint) failure.remedy += "; quote a PATH that contains spaces";
   }
   return failure;
@@ -59,6 +61,11 @@ std::optional<Failure> FindAmbiguity(Session& session, const BatchLine& line) {
                    "write the PATH in quotes"};
   }
   return std::nullopt;
+}
+
+std::optional<Failure> FindLockOut(const Context& context, Session& session, const BatchLine& line) {
+  if (line.part.kind() == v1::SET_CONTENTS) return RefuseLockOut(context, session, line.target, line.part.contents());
+  return line.part.kind() == v1::DELETE ? RefuseLockOut(context, session, line.target, std::nullopt) : std::nullopt;
 }
 
 // One handle for each node that is there; for writing if anything is to be changed through it.
@@ -135,7 +142,8 @@ void PrintDone(const Context& context, const BatchScript& script, const Batch::R
   std::printf("%s\n", JsonText(json, 2).c_str());
 }
 
-std::optional<Failure> Make(const Context& context, const BatchScript& script, const std::optional<std::string>& sequencer) {
+std::optional<Failure> Make(const Context& context, const BatchScript& script, const std::optional<std::string>& sequencer,
+                            bool force) {
   const std::vector<const BatchLine*> all = AllOf(script);
   const std::string& cell = all.front()->target.cell;
   for (const BatchLine* line : all) {
@@ -148,6 +156,7 @@ std::optional<Failure> Make(const Context& context, const BatchScript& script, c
   if (!session.ok()) return FailureOf(session.status());
   for (const BatchLine* line : all) {
     if (auto failure = FindAmbiguity(*session, *line)) return failure;
+    if (auto failure = force ? std::nullopt : FindLockOut(context, *session, *line)) return failure;
   }
   Handles handles;
   if (auto failure = OpenNodes(*session, script, &handles)) return failure;
@@ -171,7 +180,7 @@ int RunBatch(const Context& context, const std::string& file, const std::optiona
     if (auto failure = force ? std::nullopt : RefuseAclComment(line->target.path, line->part.contents()))
       return Report(context, *failure);
   }
-  if (auto failure = Make(context, script, sequencer)) return Report(context, WithHint(*failure, script));
+  if (auto failure = Make(context, script, sequencer, force)) return Report(context, WithHint(*failure, script));
   for (const BatchLine* line : changes) WarnOfAclList(context, line->target.path, line->part.contents());
   return net_real::kExitOk;
 }

@@ -114,6 +114,12 @@ void WarnOfList(const Context& context, const std::string& name, const std::stri
   }
 }
 
+// Checks a write of `contents` to the node `name`, or without them its removal.
+std::optional<Failure> CheckLockOut(const Context& context, const FileArgs& args, const std::string& name, Session& session,
+                                    const std::optional<std::string>& contents) {
+  return args.force ? std::nullopt : RefuseLockOut(context, session, ParseGlobalName(name).value_or(GlobalName()), contents);
+}
+
 // Commits `change` to the node `name` under --sequencer. With `parents`, its missing directories are created in the same way.
 absl::StatusOr<Batch::Result> CommitFenced(Session& session, const FileArgs& args, const std::string& name, const Batch& change,
                                            bool parents) {
@@ -140,6 +146,7 @@ absl::StatusOr<uint64_t> WriteNode(const FileArgs& args, const std::string& name
 }
 
 int Put(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
+  if (auto failure = CheckLockOut(context, args, name, session, args.contents)) return Report(context, *failure);
   const absl::StatusOr<uint64_t> written = WriteNode(args, name, session);
   if (!written.ok()) return Finish(context, written.status());
   if (context.json) Print({{"path", args.path}, {"created", *written == 1}, {"content_generation", *written}});
@@ -212,23 +219,33 @@ int Create(const Context& context, const FileArgs& args, const std::string& name
   return Report(context, {net_real::kExitLockLost, "session_expired", cause, "run the command again"});
 }
 
+Failure FailureOfRemoval(const absl::Status& status) {
+  Failure failure = FailureOf(status);
+  if (absl::IsNotFound(status)) failure.remedy = "check the path, which cannot have wildcards";
+  return failure;
+}
+
 int Remove(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
+  if (auto failure = CheckLockOut(context, args, name, session, std::nullopt)) return Report(context, *failure);
   const absl::Status removed =
       args.sequencer.has_value() ? Batch().IfHeld(*args.sequencer).Remove(name).Commit(session).status() : session.Remove(name);
-  if (removed.ok() && context.json) Print({{"path", args.path}, {"removed", true}});
-  if (removed.ok()) WarnOfList(context, name, "");
-  return Finish(context, removed);
+  if (!removed.ok()) return Report(context, FailureOfRemoval(removed));
+  if (context.json) Print({{"path", args.path}, {"removed", true}});
+  WarnOfList(context, name, "");
+  return net_real::kExitOk;
 }
 
 int RemoveRecursively(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
   const absl::StatusOr<bramah::Stat> top = session.GetStat(name);
   if (top.ok() && top->children == 0) return Remove(context, args, name, session);
+  // If this is the directory of ACLs, it contains the list of those who may write it.
+  const std::string writers = name + "/" + (top.ok() ? top->acl.write : "");
+  if (auto failure = CheckLockOut(context, args, writers, session, std::nullopt)) return Report(context, *failure);
   const bool has_operators = session.GetStat(name + "/operators").ok();
   const absl::StatusOr<uint64_t> removed =
       args.sequencer.has_value() ? RemoveTreeIfHeld(session, name, *args.sequencer) : RemoveTree(session, name);
   if (!removed.ok()) {
-    Failure failure = FailureOf(removed.status());
-    if (absl::IsNotFound(removed.status())) failure.remedy = "check the path, which cannot have wildcards";
+    Failure failure = FailureOfRemoval(removed.status());
     if (top.ok()) failure.cause = "cannot remove all of " + name + ": " + failure.cause;
     return Report(context, failure);
   }
@@ -412,6 +429,7 @@ void AddFileVerbs(CLI::App& app, Context& context) {
   CLI::App* rm = AddVerb(app, context, "rm", "Remove a file or a directory", rm_args, Remove);
   rm->add_flag("-r,--recursive", rm_args->recursive,
                "Also remove everything below it, even locked files; stop at the first error");
+  rm->add_flag("--force", rm_args->force, "Remove an ACL even if that locks you out");
   AddSequencerOption(*rm, rm_args->sequencer);
   rm->callback([rm_args, &context] { context.run = [rm_args, &context] { return RunRemove(context, *rm_args); }; });
   AddReadVerb(app, context, "stat", "Show a node's metadata and lock state", Stat);
