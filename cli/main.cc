@@ -142,7 +142,7 @@ int Written(const Context& context, int code) {
 }
 
 int Main(int argc, char** argv) {
-  const std::vector<std::string> all(argv + 1, argv + argc);
+  const std::vector<std::string> all = WithoutHelpVerb({argv + 1, argv + argc});
   std::vector<std::string> args = all;
   Context context;
   SplitCommand(args, context);
@@ -153,7 +153,7 @@ int Main(int argc, char** argv) {
   const GlobalOptions globals(app, context);
   AddSubcommands(app, context);
   PointToGlobals(app);
-  app.footer(kFooter);  // now, or every verb would inherit it
+  app.footer(app.get_footer() + "\n\n" + kFooter);  // now, or every verb would inherit it
   context.json = WantsJson(args);
   const LostValues lost = FindLostValues(app, args);
   if (lost.failure.has_value() && !AsksForHelp(args)) return Report(context, *lost.failure);

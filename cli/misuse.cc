@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <iterator>
 #include <string_view>
+#include <utility>
 
+#include "absl/strings/str_join.h"
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
 
@@ -56,7 +58,18 @@ size_t CommandWithoutDashes(const CLI::App& verb, const std::vector<std::string>
   return 0;
 }
 
-// `word` may be the value of an option that belongs behind the verb.
+// Returns each subcommand below `group`, at any depth, that is called `name`, as it is typed after `prefix`: "'bramah sim run'".
+std::vector<std::string> FindNamesakes(const CLI::App& group, const std::string& prefix, const std::string& name) {
+  std::vector<std::string> found;
+  for (const CLI::App* verb : group.get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); })) {
+    const std::string whole = prefix + " " + verb->get_name();
+    if (verb->get_name() == name) found.push_back("'" + whole + "'");
+    for (std::string& below : FindNamesakes(*verb, whole, name)) found.push_back(std::move(below));
+  }
+  return found;
+}
+
+// `word` may be the value of an option that belongs behind the verb, or a subcommand of another group.
 Failure NoSuchVerb(const CLI::App& app, const std::string& known, const std::vector<std::string>& args, const std::string& word) {
   const auto at = std::find(args.begin(), args.end(), word);
   const std::string before = at == args.begin() ? "" : *std::prev(at);
@@ -64,7 +77,16 @@ Failure NoSuchVerb(const CLI::App& app, const std::string& known, const std::vec
     return UsageFailure("'" + known + "' has no option '" + before + "'",
                         "write a command's options after its name, or run '" + known + " --help'");
   }
-  return UsageFailure("'" + known + "' has no command '" + word + "'", "run '" + known + " --help'");
+  const std::vector<std::string> namesakes = FindNamesakes(app, "bramah", word);
+  return UsageFailure("'" + known + "' has no command '" + word + "'",
+                      namesakes.empty() ? "run '" + known + " --help'" : "use " + absl::StrJoin(namesakes, " or "));
+}
+
+Failure NoSuchOption(const CLI::App& verb, const std::string& known, const std::string& option) {
+  const bool means_seeds = option.substr(0, option.find('=')) == "--seed" && verb.get_option_no_throw("--seeds") != nullptr;
+  return UsageFailure("'" + known + "' has no option '" + option + "'",
+                      means_seeds ? "pass a range, as in --seeds 0..100, or run one seed with 'bramah sim replay SEED'"
+                                  : "run '" + known + " --help'");
 }
 
 // Returns the option of `verb` or of its parents that `arg` names, with or without a value; null if there is none.
@@ -89,6 +111,13 @@ bool HasVerbs(const CLI::App& app) {
 std::string VerbOf(const std::vector<std::string>& args) {
   const std::vector<std::string> words = Words(args, 1);
   return words.empty() ? "" : words[0];
+}
+
+std::vector<std::string> WithoutHelpVerb(std::vector<std::string> args) {
+  if (VerbOf(args) != "help") return args;
+  std::erase(args, "help");
+  args.emplace_back("--help");
+  return args;
 }
 
 LostValues FindLostValues(const CLI::App& app, const std::vector<std::string>& args) {
@@ -127,14 +156,16 @@ Failure Misuse(const CLI::App& app, const std::vector<std::string>& args, const 
     const auto dashes = std::find(args.begin(), args.begin() + static_cast<ptrdiff_t>(command), "--");
     if (dashes != args.begin() && dashes != args.begin() + static_cast<ptrdiff_t>(command))
       return UsageFailure(*std::prev(dashes) + " has no value", "write one before the '--'");
+    const auto is_value = [](const std::string& arg) { return arg == "--value" || arg.starts_with("--value="); };
+    if (at->get_name() == "elect" && std::none_of(args.begin(), args.begin() + static_cast<ptrdiff_t>(command), is_value))
+      return UsageFailure("--value is missing", "write 'bramah elect PATH --value VALUE [-- CMD ARGS...]'");
     std::vector<std::string> right = args;
     right.insert(right.begin() + static_cast<ptrdiff_t>(command), "--");
     return UsageFailure("'--' is missing before the command", "write: bramah " + QuotedLine(right));
   }
   // The parser takes the value of an unknown option for an argument, and complains of that first.
   const std::vector<std::string> unknown = app.remaining(/*recurse=*/true);
-  if (!unknown.empty() && unknown[0].starts_with("--") && unknown[0] != "--" && problem.find(unknown[0]) == std::string::npos)
-    return UsageFailure("'" + known + "' has no option '" + unknown[0] + "'", "run '" + known + " --help'");
+  if (!unknown.empty() && unknown[0].starts_with("--") && unknown[0] != "--") return NoSuchOption(*at, known, unknown[0]);
   const std::string named = "bramah: ";  // recent versions of CLI11 begin so
   return UsageFailure(problem.starts_with(named) ? problem.substr(named.size()) : problem, "run '" + known + " --help'");
 }

@@ -15,6 +15,8 @@ namespace bramah::cli {
 bool HasVerbs(const CLI::App& app);
 // The verb that `args` name; empty if there is none.
 std::string VerbOf(const std::vector<std::string>& args);
+// Turns `help sim run` into `sim run --help`, and returns any other arguments unchanged.
+std::vector<std::string> WithoutHelpVerb(std::vector<std::string> args);
 // `args` are all of them, also what follows `--`; `problem` is the parser's.
 Failure Misuse(const CLI::App& app, const std::vector<std::string>& args, const std::string& problem);
 

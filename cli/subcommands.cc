@@ -11,6 +11,7 @@
 #include "cli/data/verbs.h"
 #include "cli/dns/verbs.h"
 #include "cli/files/verbs.h"
+#include "cli/help_examples.h"
 #include "cli/local_cell/verbs.h"
 #include "cli/lock/verbs.h"
 #include "cli/mirror/verbs.h"
@@ -35,15 +36,16 @@ void AddHelpGroup(CLI::App& app, Context& context, const std::string& heading,
 }  // namespace
 
 void AddSubcommands(CLI::App& app, Context& context) {
+  AddHelpGroup(app, context, "Simulate", {AddSimVerbs});
   AddHelpGroup(app, context, "Use a cell",
                {AddLockVerb, AddElectVerb, AddCheckVerb, AddLocksVerbs, AddFileVerbs, AddAclVerb, AddBatchVerb, AddWatchVerb,
                 AddSessionVerb, AddZnodeVerbs});
   AddHelpGroup(app, context, "Operate a cell",
                {AddServerVerb, AddCellVerbs, AddStatusVerb, AddDashboardVerb, AddMembersVerbs, AddSessionsVerbs, AddSnapshotVerbs,
                 AddCertVerbs, AddLogVerbs, AddBenchVerb, AddProxyVerb, AddMirrorVerb, AddDnsVerb});
-  AddHelpGroup(app, context, "Simulate", {AddSimVerbs});
   AddManualVerb(app, context);
   ApplyOptionTypes(app);
+  AddHelpExamples(app);
 }
 
 }  // namespace bramah::cli

@@ -448,10 +448,7 @@ TEST_F(CellTest, ASequencerIsGoodForAsLongAsTheLockIsHeld) {
 TEST_F(CellTest, ReplicasAreGivenWhatFollowsTheDashes) {
   const Finished up = Bramah({"cell", "up", "-n", "1", "--dir", scratch_ + "/cell", "--", "--leese", "5s"});
   EXPECT_EQ(up.code, 64);
-  const std::string problem = LineAfter(up.err, "bramah: usage: The following arguments were not expected: ");
-  // The order depends on the version of CLI11.
-  EXPECT_TRUE(problem == "5s --leese; run 'bramah server --help'" || problem == "--leese 5s; run 'bramah server --help'")
-      << up.err;
+  EXPECT_EQ(LineAfter(up.err, "bramah: usage: "), "'bramah server' has no option '--leese'; run 'bramah server --help'") << up.err;
 }
 
 // [C-44]

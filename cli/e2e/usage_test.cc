@@ -43,7 +43,7 @@ INSTANTIATE_TEST_SUITE_P(
         Case{{"ls"}, 64, "bramah: usage: path is required; run 'bramah ls --help'"},
         Case{{"ls", "--no-such-flag", "/ls/local"},
              64,
-             "bramah: usage: The following argument was not expected: --no-such-flag; run 'bramah ls --help'"},
+             "bramah: usage: 'bramah ls' has no option '--no-such-flag'; run 'bramah ls --help'"},
         Case{{"ls", "/ls/local", "extra"}, 64, "bramah: usage: "},
         Case{{"ls", "/tmp"}, 64, "bramah: bad_path: '/tmp' is not a valid path; write /ls/<cell>/name/name"},
         Case{{"cat", "/ls/local//a"}, 64, "bramah: bad_path: "}, Case{{"cat", "/ls/local/a/"}, 64, "bramah: bad_path: "},
@@ -348,7 +348,7 @@ TEST(UsageTest, ASignalThatComesTwiceStillLeavesTimeToTell) {
   sweep->process().Signal(SIGTERM);
   const Finished run = sweep->Wait();
   EXPECT_EQ(run.code, 128 + SIGTERM);
-  EXPECT_NE(run.out.find("incomplete: 1 seeds, "), std::string::npos) << run.out;
+  EXPECT_NE(run.out.find("incomplete: 1 seed, "), std::string::npos) << run.out;
 }
 
 TEST(UsageTest, ASweepThatLeftNothingOutWasNotInterrupted) {
@@ -358,7 +358,7 @@ TEST(UsageTest, ASweepThatLeftNothingOutWasNotInterrupted) {
   const Finished run = sweep->Wait();
   EXPECT_EQ(run.code, 0);
   EXPECT_EQ(run.err.find("interrupted: "), std::string::npos) << run.err;
-  EXPECT_NE(run.out.find("ok: 1 seeds, "), std::string::npos) << run.out;
+  EXPECT_NE(run.out.find("ok: 1 seed, "), std::string::npos) << run.out;
 }
 
 // As of a job that a script has put into the background.

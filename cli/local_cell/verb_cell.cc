@@ -5,6 +5,7 @@
 
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/shell_word.h"
+#include "bramah/internal/command_line/text.h"
 #include "cli/admin/verbs.h"
 #include "cli/base/cell_name.h"
 #include "cli/local_cell/cell_up.h"
@@ -19,8 +20,11 @@ int RunUp(const Context& context, const CellUpOptions& options, bool named) {
   const std::string problem = options.name.empty() ? "" : ProblemOfCellName(options.name);
   if (!problem.empty()) return Report(context, UsageFailure("'" + options.name + "' " + problem, "pass another --name"));
   if (!options.processes.server.empty() && !options.processes.server[0].starts_with("-")) {
-    return Report(context, UsageFailure("'" + options.processes.server[0] + "' is not a replica option",
-                                        "omit it: --tls and --zookeeper take no value here, and replica options follow --"));
+    const std::string& word = options.processes.server[0];
+    const std::string remedy = ParseInteger(word).has_value()
+                                   ? "write -n " + word + " for the number of replicas"
+                                   : "omit it: --tls and --zookeeper take no value here, and replica options follow --";
+    return Report(context, UsageFailure("'" + word + "' is not a replica option", remedy));
   }
   if (options.detach && options.dashboard) {
     return Report(context, UsageFailure("--dashboard needs a cell in the foreground", "run 'bramah dashboard' separately"));

@@ -105,7 +105,7 @@ constexpr Meaning kMeanings[] = {
     {v1::TOO_MANY_MEMBERS, StatusCode::kResourceExhausted, "too_many_members", "cannot join: a cell has 9 members at most",
      "replace one"},
     {v1::QUORUM_AT_RISK, StatusCode::kFailedPrecondition, "quorum_at_risk", "cannot leave: no reachable majority would remain",
-     "start the other members, remove one that is lost, or add a replica first"},
+     "add a replica first, or start or remove any member that is down"},
     {v1::MEMBER_ANSWERS, StatusCode::kFailedPrecondition, "member_answers",
      "is not needed: the member that it would replace still responds", "see 'bramah members list'"},
 };

@@ -64,7 +64,7 @@ std::optional<sim::Override> BoolOverride(const sim::PlanField& field, const std
 }
 
 std::optional<sim::Override> EnumOverride(const sim::PlanField& field, const std::string& word) {
-  const std::string choice = ProtoSpelling(word);
+  const std::string choice = word == "everysec" ? "every_second" : ProtoSpelling(word);  // The first is how --durability spells it.
   const auto* const value = field.leaf()->enum_type()->FindValueByName(absl::AsciiStrToUpper(choice));
   if (value == nullptr) return std::nullopt;
   return sim::Override{field, value->number(), choice};
@@ -106,8 +106,9 @@ absl::StatusOr<sim::Override> ParseFieldValue(const sim::PlanField& field, std::
   const std::string word = Keyword(typed);
   const std::optional<sim::Override> change = OverrideOfWord(field, word);
   if (change.has_value()) return *change;
-  const bool looks_like_list = word.find_first_of(",=") != std::string::npos;
-  const char* const hint = looks_like_list ? "; give each knob a --set of its own" : "";
+  const char* hint = "";
+  if (word.find(',') != std::string::npos) hint = "; to compare values, use 'sim compare --vary NAME=A,B'";
+  if (word.find('=') != std::string::npos) hint = "; give each knob a --set of its own";
   const std::string shown(net_real::Trimmed(typed));
   return absl::InvalidArgumentError(
       absl::StrCat(field.name(), " cannot be '", shown, "'; it takes ", RangeOfField(field, word), hint));

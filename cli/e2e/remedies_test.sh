@@ -1,0 +1,81 @@
+#!/usr/bin/env bash
+# Makes ordinary mistakes, and follows the remedy of each error.
+source cli/e2e/help_lib.sh "$1"
+
+# advises REMEDY COMMAND...: the command fails, and its error has that text.
+advises() {
+  if "${@:2}" > said 2>&1 < "${input:-/dev/null}"; then fail "this succeeds: ${*:2}"; fi
+  grep -qF -- "$1" said || fail "${*:2}: expected '$1' in: $(cat said)"
+}
+
+with_subcommands() {
+  advises "use 'bramah sim replay'" bramah replay 7
+  bramah sim replay 7 --to 1s > /dev/null
+  advises "use 'bramah sim list' or 'bramah locks list' or " bramah list
+  [ "$(bramah help)" = "$(bramah --help)" ] || fail "'bramah help' differs from --help"
+  [ "$(bramah help sim run)" = "$(bramah sim run --help)" ] || fail "'bramah help sim run' differs from --help"
+}
+
+with_the_simulator() {
+  echo 'replicas: 1  clients: 1  duration: 1s' > a.plan
+  advises "has no option '--seed'; pass a range, as in --seeds 0..100, or run one seed with 'bramah sim replay SEED'" \
+    bramah sim run --seed 7
+  bramah sim run --plan a.plan --seeds 0..100
+  advises "use 'sim compare --vary NAME=A,B'" bramah sim compare --plan a.plan --seeds 0..1 --set pre_vote=true,false
+  bramah sim compare --plan a.plan --seeds 0..1 --vary pre_vote=true,false
+  advises "give each knob a --set of its own" bramah sim plan a.plan --set pre_vote=true,lease=20s
+  bramah sim plan a.plan --set pre_vote=true --set lease=20s
+  bramah sim plan a.plan --set durability=everysec | grep 'durability: EVERY_SECOND'
+}
+
+with_a_cell() {
+  advises "write -n 2 for the number of replicas" bramah cell up 2
+  eval "$(bramah cell up -n 2 --detach --dir cell -- --election-min 1s)"
+  advises "; check the path" bramah rm /ls/local/missing
+  echo "rm /ls/local/missing" > script
+  input=script advises "; check the path" bramah batch
+  advises "write 'bramah elect PATH --value VALUE [-- CMD ARGS...]'" bramah elect /ls/local/primary host-a
+  bramah elect /ls/local/primary --value host-a -- true
+  bramah cell kill 2
+  await advises_recovery
+  bramah cell resume 2
+  bramah members remove 2
+  advises "add a replica first" bramah members remove 1
+  bramah cell add
+  bramah members remove 1
+  bramah cell down
+}
+
+# Without a quorum, no member can be replaced.
+advises_recovery() {
+  bramah status > said 2>&1 || true
+  grep -F 'replica 2 is unreachable' said | grep -F '"Permanent loss of quorum"'
+}
+
+# Root may read any file, so the replica then runs as another user.
+with_files_of_another_user() {
+  local as=() remedy="chmod -R u+rwX" server="bramah server --cell solo --id 1 --dir data --members 1=127.0.0.1:0"
+  start " on port " "$server"
+  await test -e data/identity
+  stop "$started"
+  if [ "$(id -u)" -eq 0 ]; then
+    install -m 755 "$(command -v bramah)" bramah
+    chmod 755 .
+    chown 12345 data
+    as=(setpriv --reuid 12345 --regid 12345 --clear-groups) remedy="chown -R 12345" server=./$server
+  else
+    chmod 0 data/*
+  fi
+  # shellcheck disable=SC2086  # These are commands with arguments.
+  {
+    advises "'$remedy' on data" "${as[@]}" $server
+    advises "'$remedy' on data" "${as[@]}" ${server%% *} log verify data
+    $remedy data
+    "${as[@]}" ${server%% *} log verify data
+  }
+}
+
+with_subcommands
+with_the_simulator
+with_a_cell
+with_files_of_another_user
