@@ -124,14 +124,16 @@ TEST_F(CampaignTest, ASeedThatCrashesOrHangsIsAFailureWithAPage) {
   }
 }
 
-TEST_F(CampaignTest, ASweepEndsWithFiveLinesAndKeepsTheRestForDetails) {
+TEST_F(CampaignTest, ASweepEndsWithAFewLinesAndKeepsTheRestForDetails) {
   const std::vector<std::string> line = {"sim", "run", "--plan", "testdata/plans/frozen_clock.plan", "--seeds", "0..2"};
   EXPECT_THAT(Run(With(line, {"--ignore", "lock.fifo"})).out,
               testing::MatchesRegex("ok: 2 seeds, no violation in [0-9]+ simulated seconds [^\n]*\n"
                                     "injected: network faults in 2 seeds, clock faults in 2\n"
                                     "checked: [0-9]+ cases by [0-9]+ checkers; suite hash [0-9a-f]{16}\n"
                                     "availability: [^\n]*\n"
-                                    "not judged: [1-9][0-9]* cases [^\n]*; the reports of lock.fifo; see --details\n"));
+                                    "skipped: [^\n]* % of the cases; the reports of lock.fifo .see --details.\n"));
+  EXPECT_THAT(Run({"sim", "run", "--seeds", "0..2"}).out, testing::Not(HasSubstr("outage")));
+  EXPECT_THAT(Run({"sim", "run", "--seeds", "0..2", "--details"}).out, HasSubstr("\navailability: longest outage "));
   const std::string details = Run(With(line, {"--details"})).out;
   EXPECT_THAT(details, HasSubstr("\nexcused: clock_beyond_bound: "));
   EXPECT_THAT(details, HasSubstr("suite hash " + JsonOfRun(line)["suite_hash"].get<std::string>()));

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -33,8 +34,9 @@ std::string VerdictLine(const nlohmann::ordered_json& report) {
   const size_t violations = report.at("violations").size();
   const char* const none = expected.empty() ? "no violation" : "no unexpected violation";
   const std::string found = violations == 0 ? none : CountWithNoun(violations, "violation");
-  std::string line = absl::StrFormat("%s: %d seeds, %s in %.0f simulated seconds", report.at("verdict").get<std::string>(),
-                                     report.at("seeds_run").get<uint64_t>(), found, report.at("simulated_seconds").get<double>());
+  std::string line = absl::StrFormat("%s: %s, %s in %.0f simulated seconds", report.at("verdict").get<std::string>(),
+                                     CountWithNoun(report.at("seeds_run"), "seed"), found,
+                                     report.at("simulated_seconds").get<double>());
   if (report.contains("wall_seconds")) {
     absl::StrAppendFormat(&line, " (%.1f s of real time)", report["wall_seconds"].get<double>());
   }
@@ -43,17 +45,18 @@ std::string VerdictLine(const nlohmann::ordered_json& report) {
 }
 
 // Lists what the verdict does not cover. `judged` and `not_judged` are the numbers of cases of all checkers together.
-std::string NotJudgedText(const nlohmann::ordered_json& report, uint64_t judged, uint64_t not_judged) {
+std::string SkippedText(const nlohmann::ordered_json& report, uint64_t judged, uint64_t not_judged) {
   std::vector<std::string> parts;
   if (not_judged > 0) {
     const double percent = 100 * static_cast<double>(not_judged) / static_cast<double>(judged + not_judged);
-    parts.push_back(absl::StrFormat("%s (%.1f %%)", CountWithNoun(not_judged, "case"), percent));
+    parts.push_back(percent < 0.1 ? "under 0.1 % of the cases" : absl::StrFormat("%.1f %% of the cases", percent));
   }
   const uint64_t partly_judged = report.at("partly_judged");
   if (partly_judged > 0) parts.push_back("parts of " + CountWithNoun(partly_judged, "seed"));
+  if (!report.at("weakened").empty()) parts.emplace_back("parts of some planned faults");
   const auto ignored = report.at("ignored").get<std::vector<std::string>>();
   if (!ignored.empty()) parts.push_back("the reports of " + Escaped(absl::StrJoin(ignored, ", ")));
-  return parts.empty() ? "nothing" : absl::StrJoin(parts, "; ") + "; see --details";
+  return parts.empty() ? "nothing" : absl::StrJoin(parts, "; ") + " (see --details)";
 }
 
 }  // namespace
@@ -79,13 +82,15 @@ std::string ShortSummary(const nlohmann::ordered_json& report) {
     not_judged += checker.at("not_judged").get<uint64_t>();
     if (checker.at("judged") != 0) ++checkers;
   }
-  const char* const weakened = report.at("weakened").empty() ? "" : "; some planned faults were weakened";
   std::string text = VerdictLine(report) + "\n";
-  absl::StrAppendFormat(&text, "injected: %s%s\n", report.at("injected").get<std::string>(), weakened);
+  absl::StrAppendFormat(&text, "injected: %s\n", report.at("injected").get<std::string>());
   absl::StrAppendFormat(&text, "checked: %s by %s; suite hash %s\n", CountWithNoun(judged, "case"),
                         CountWithNoun(checkers, "checker"), report.at("suite_hash").get<std::string>());
-  absl::StrAppendFormat(&text, "availability: %s\n", report.at("availability").get<std::string>());
-  absl::StrAppendFormat(&text, "not judged: %s\n", NotJudgedText(report, judged, not_judged));
+  // Generated plans often stop a majority on purpose, so their outages tell how long the faults lasted and no more.
+  if (absl::StrContains(report.at("options").get<std::string>(), "--plan ")) {
+    absl::StrAppendFormat(&text, "availability: %s\n", report.at("availability").get<std::string>());
+  }
+  absl::StrAppendFormat(&text, "skipped: %s\n", SkippedText(report, judged, not_judged));
   return text;
 }
 
