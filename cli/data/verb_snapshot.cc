@@ -220,7 +220,7 @@ int SaveDirectory(const Context& context, const std::string& path, const std::st
        "this backup has the state of replica " + std::to_string(backup.from.value()) + " up to entry " +
            std::to_string(backup.meta.index.value()) + " of term " + std::to_string(backup.meta.term.value()) +
            ", and lacks any write that was acknowledged without that replica",
-       "use the replica with the highest term and, among those, the highest entry");
+       "use the replica whose last entry has the highest term and, among those, the highest number");
   if (auto failure = WriteWholeFile(path, backup::Write(backup))) return Report(context, *failure);
   PrintSummary(context, path, backup);
   return net_real::kExitOk;
