@@ -141,7 +141,7 @@ class Pages(unittest.TestCase):
         self.open_plan("partial_partition")
         self.assertEqual(len(self.find("h1.good")), 1)
         self.open_plan("figure_8")
-        self.assertRegex(self.text("h1.warn"), r"^No violation .* with the caveats below$")
+        self.assertRegex(self.text("h1.warn"), r"^No violation .* with the caveats at the end of this page$")
 
     def test_figure_8_opens_where_the_logs_differ(self):
         self.open_plan("figure_8")

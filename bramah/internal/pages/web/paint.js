@@ -67,16 +67,23 @@ export class Painter {
   }
 
   /**
-   * Writes `text` unless it would cover another label.
+   * Writes `text` with a halo that hides the lines behind it, unless it would cover another label or leave the picture.
    * @param {string} text
    * @param {number} x
    * @param {number} y
    * @param {string} colour
    */
   label(text, x, y, colour) {
-    const end = x + this.pen.measureText(text).width;
+    const { pen } = this;
+    const end = x + pen.measureText(text).width;
+    if (x < GUTTER || end > this.width) return;
     if (this.labels.some(([left, right, other]) => x < right + 4 && left < end + 4 && Math.abs(y - other) < 12)) return;
     this.labels.push([x, end, y]);
+    pen.save();
+    Object.assign(pen, { strokeStyle: this.colour("panel"), lineWidth: 5, lineJoin: "round" });
+    pen.setLineDash([]);
+    pen.strokeText(text, x, y);
+    pen.restore();
     this.text(text, x, y, Infinity, colour);
   }
 

@@ -21,7 +21,8 @@ const emphasised = (reason) => el(/^(clock|expected|setting|witness): /.test(rea
 /** @param {RunData} data @returns {HTMLElement} */
 function header(data) {
   const { violation } = data;
-  const limits = (data.long_outage && `, but ${data.long_outage}`) + (data.caveats.length > 0 ? ", with the caveats below" : "");
+  const caveats = data.caveats.length > 0 ? ", with the caveats at the end of this page" : "";
+  const limits = (data.long_outage && `, but ${data.long_outage}`) + caveats;
   const opening = violation
     ? [
         headline(`Violated${violation.expected ? ", as the plan expects" : ""}: ${violation.rule}`, "bad"),
@@ -32,7 +33,7 @@ function header(data) {
   if (data.plan) tools.append(download("save the plan", "run.plan", () => data.plan));
   tools.append(download("export for Perfetto", "run.trace.json", () => chromeTrace(data)));
   if (violation) tools.append(el("span.faint", `checker ${violation.checker}`));
-  return el("header", ...opening, data.note ? el("p.warn", data.note) : "", figures(data), tools);
+  return el("header", ...opening, data.note ? el("p.warn", data.note) : "", tools);
 }
 
 class RunPage {
@@ -87,6 +88,7 @@ class RunPage {
       el("div.columns", picture, el("aside", ...(explained ? explanation : story))),
       el("div.halves", titled("Step at the cursor", panels.step), titled("Logs at the cursor", panels.logs)),
       el("div.halves", titled("Lanes at the cursor", panels.state), el("div", ...(explained ? story : []))),
+      titled("What was checked", figures(data)),
       el("p.faint", [`Bramah ${data.version}, trace hash ${data.trace_hash}.`, this.detailNote(), ...data.left_out].join(" ")),
     );
     this.chart.listen(

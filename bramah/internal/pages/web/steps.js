@@ -85,11 +85,14 @@ export class Steps {
     painter.pen.beginPath();
     painter.pen.rect(GUTTER, 0, painter.width, painter.height);
     painter.pen.clip();
-    for (const message of messages) {
+    const labels = messages.flatMap((message) => {
       const [y1, y2] = [message[0], message[1]].map((process) => heights.get(this.data.processes[process]));
-      if (y1 !== undefined && y2 !== undefined) drawArrow(painter, message, y1, y2);
-    }
+      return y1 === undefined || y2 === undefined ? [] : drawArrow(painter, message, y1, y2);
+    });
     painter.pen.restore();
+    // The labels come last, so that no arrow crosses one. Those of lost messages have the first choice of places.
+    labels.sort((a, b) => Number(b.lost) - Number(a.lost));
+    for (const { text, x, y, lost } of labels) painter.label(text, x, y, lost ? "bad" : "accent");
   }
 
   /**
@@ -120,12 +123,14 @@ export class Steps {
  * @param {Message} message
  * @param {number} y1
  * @param {number} y2
+ * @returns {{text: string, x: number, y: number, lost: boolean}[]} its label, if it has ended. That lies on the heading of a
+ *   process, which has no bars.
  */
 function drawArrow(painter, [, , kind, sent, left, ended, fate], y1, y2) {
   const x1 = painter.x(left < 0 ? sent : left);
   painter.line("accent", [painter.x(sent), y1, x1, y1], [1, 2]);
   const x2 = fate ? x1 + 12 : painter.x(ended);
-  const y = fate ? y1 + Math.sign(y2 - y1) * 1.5 * ROW : y2;
+  const y = fate ? y1 + Math.sign(y2 - y1) * 0.5 * ROW : y2;
   const colour = ended < 0 ? "faint" : fate ? "bad" : "accent";
   painter.line(colour, [x1, y1, x2, y], fate ? [4, 2] : []);
   const angle = Math.atan2(y - y1, x2 - x1);
@@ -133,5 +138,6 @@ function drawArrow(painter, [, , kind, sent, left, ended, fate], y1, y2) {
     const head = [x2, y, x2 - 7 * Math.cos(angle + side * 0.4), y - 7 * Math.sin(angle + side * 0.4)];
     if (ended >= 0) painter.line(colour, fate ? [x2 - 4, y - 4 * side, x2 + 4, y + 4 * side] : head);
   }
-  if (ended >= 0) painter.label(fate ? `${kind}: ${fate}` : kind, x2 + 6, y, colour);
+  if (ended < 0) return [];
+  return [fate ? { text: `${kind}: ${fate}`, x: x1 + 8, y: y1, lost: true } : { text: kind, x: x2 + 8, y, lost: false }];
 }
