@@ -43,7 +43,8 @@ bool LacksQuorum(const CellSurvey& survey) {
 
 std::vector<CellProblem> StatusProblems(const CellSurvey& survey, std::chrono::system_clock::time_point now) {
   std::vector<CellProblem> problems = survey.problems;
-  const std::string if_lost = LacksQuorum(survey) ? "\"Permanent loss of quorum\" in docs/replicas.md" : "'bramah members replace'";
+  const std::string if_lost =
+      LacksQuorum(survey) ? "\"Permanent loss of quorum\" in docs/replicas.md" : "'bramah members replace'";
   for (const v1::Member& member : survey.silent) {
     problems.push_back({"unreachable",
                         {"replica " + std::to_string(member.id()) + " is unreachable at " + Escaped(member.endpoint()),

@@ -49,7 +49,7 @@ of_clients() {
   shows '.contents == "1" and (has("applied_index") | not)' bramah cat /ls/local/made
   says bench workload "default: puts reads cached-reads locks hand-overs events"
   bramah bench --duration 1ms --files 1 > output
-  [ "$(sed -nE '3,$s| .*||p' output | xargs)" = "puts reads cached-reads locks hand-overs events" ] || fail "bench ran: $(cat output)"
+  [ "$(sed -nE '3,$s| .*||p' output | xargs)" = "puts reads cached-reads locks hand-overs events" ] || fail "$(cat output)"
   says dashboard --port "default: any free port"
   for page in first second; do start http:// "bramah dashboard"; done
 }
@@ -97,12 +97,13 @@ of_the_simulator() {
   says "sim run" --clients "default: 1 to 20, chosen by the seed"
   [[ $(drawn clients) =~ ^1\ .*\ 20$ ]] || fail "the numbers of clients are $(drawn clients)"
   says "sim run" --reads "default: chosen by the seed"
-  [[ $(grep -l 'quorum_reads: true' plan* | wc -l) =~ ^[1-5]?[1-9]$|^[1-5]0$ ]] || fail "all seeds read in the same way"
+  [[ $(grep -l 'quorum_reads: true' plan*) && $(grep -L 'quorum_reads: true' plan*) ]] || fail "all seeds read in the same way"
   says "sim run" --durability "default: always, unless the profile sets it"
   if bramah sim plan 7 --profile failover | grep durability; then fail "the profile failover does not always sync"; fi
   bramah sim plan 7 --profile unsynced | grep durability
   says "sim run" --max-failures "default: 100 with --out, else 0"
-  echo 'replicas: 1  clients: 1  duration: 1s  fault { kind: CRASH_MACHINE process: "r1" at: 500ms } expect { outage_max: 1ms }' > a.plan
+  echo 'replicas: 1  clients: 1  duration: 1s  expect { outage_max: 1ms }' > a.plan
+  echo 'fault { kind: CRASH_MACHINE process: "r1" at: 500ms }' >> a.plan
   shows '.seeds_run == 150' bramah sim run --plan a.plan --seeds 0..150
   shows '.seeds_run | . >= 100 and . < 150' bramah sim run --plan a.plan --seeds 0..150 --out results --jobs 1
   says "sim run" --jobs "default: one per usable CPU"
@@ -112,7 +113,7 @@ of_the_simulator() {
   says "sim inject" --length "default: long enough to end a session"
   echo 'replicas: 1  clients: 1  duration: 30s  expect { outage_max: 5s }' > b.plan
   bramah sim inject b.plan --faults pause --process r1 --from 2s --to 4s > /dev/null || true
-  [ "$(grep -oP 'for_ns: \K[0-9]+' injected.plan)" -gt 12000000000 ] || fail "a fault is shorter than a lease: $(cat injected.plan)"
+  [ "$(grep -oP 'for_ns: \K[0-9]+' injected.plan)" -gt 12000000000 ] || fail "the fault is shorter than a lease"
   says "sim list" topic "default: everything"
   shows 'has("faults") and has("knobs") and has("probes")' bramah sim list
   says "sim explore" scenario "default: election"

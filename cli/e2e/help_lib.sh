@@ -1,4 +1,5 @@
-# What the tests of help pages and remedies share. Source it with the program as $1: it puts that on PATH and enters an empty directory.
+# What the tests of help pages and remedies share. Source it with the program as $1. It puts that program on PATH, and enters an
+# empty directory.
 # shellcheck shell=bash
 set -euo pipefail
 unset "${!BRAMAH_@}"
@@ -34,6 +35,7 @@ start() {
   local log
   log=$(mktemp -p . log.XXXXXX)
   bash -c "exec $2" > "$log" 2>&1 &
+  # shellcheck disable=SC2034  # The tests use it.
   started=$!
   (await grep -qF -- "$1" "$log") || fail "$2: $(cat "$log")"
 }
@@ -48,9 +50,9 @@ examples_of() { bramah help "$@" | sed -n '/^Examples:$/,/^$/s/^  //p'; }
 
 # Prints the subcommands below one, at any depth, each as it is typed.
 pages_below() {
-  local name
+  local name headings='Subcommands|Simulate|Use a cell|Operate a cell'
   bramah "$@" --help | grep '^Usage: .*SUBCOMMAND' > /dev/null || return 0
-  for name in $(bramah "$@" --help | sed -nE '/^(Subcommands|Simulate|Use a cell|Operate a cell):$/,/^$/s/^  ([a-z][a-z-]*) .*/\1/p'); do
+  for name in $(bramah "$@" --help | sed -nE "/^($headings):\$/,/^\$/s/^  ([a-z][a-z-]*) .*/\1/p"); do
     echo "${*:+$* }$name"
     pages_below "$@" "$name"
   done

@@ -73,7 +73,7 @@ INSTANTIATE_TEST_SUITE_P(
         Case{{"lock", "/ls/local/job", "--lease", "--", "true"}, 64, "bramah: usage: --lease has no value; "},
         Case{{"--lease", "4s", "lock", "/ls/local/job", "--", "true"}, 64, "bramah: usage: 'bramah' has no option '--lease'; "},
         Case{{"--plaintext", "frob"}, 64, "bramah: usage: 'bramah' has no command 'frob'; "},
-        Case{{"lock", "/ls/local/job", "--permitz", "3", "--", "true"}, 64, "bramah: usage: The following arguments were not"},
+        Case{{"lock", "/ls/local/job", "--permitz", "3", "--", "true"}, 64, "bramah: usage: 'bramah lock' has no option"},
         Case{{"lock", "--lock-delay", "long", "/ls/local/l", "--", "true"},
              64,
              "bramah: usage: --lock-delay: 'long' is not a duration"},
@@ -334,7 +334,7 @@ TEST(UsageTest, AnInterruptedSweepShowsWhatWasDone) {
   sweep->process().Signal(SIGTERM);
   const Finished run = sweep->Wait();
   EXPECT_EQ(run.code, 128 + SIGTERM);
-  EXPECT_NE(run.out.find("seeds, "), std::string::npos) << run.out;
+  EXPECT_NE(run.out.find(", no violation in "), std::string::npos) << run.out;
   EXPECT_NE(run.err.find("interrupted: "), std::string::npos) << run.err;
 }
 

@@ -12,8 +12,8 @@ namespace bramah::cli {
 // Lists the families of faults that struck, each with its number of seeds. Steady message loss and clock drift are not counted.
 std::string InjectedText(const Tally& tally);
 
-// Returns a line each for the verdict, what was injected, what was checked, the availability under a --plan, and what was skipped.
-// `report` comes from ReportJson.
+// Returns a line each for the verdict, what was injected, what was checked, the availability under a --plan, and what was
+// skipped. `report` comes from ReportJson.
 std::string ShortSummary(const nlohmann::ordered_json& report);
 
 }  // namespace bramah::cli

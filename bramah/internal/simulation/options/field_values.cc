@@ -64,7 +64,8 @@ std::optional<sim::Override> BoolOverride(const sim::PlanField& field, const std
 }
 
 std::optional<sim::Override> EnumOverride(const sim::PlanField& field, const std::string& word) {
-  const std::string choice = word == "everysec" ? "every_second" : ProtoSpelling(word);  // The first is how --durability spells it.
+  // The option --durability has a spelling of its own.
+  const std::string choice = word == "everysec" ? "every_second" : ProtoSpelling(word);
   const auto* const value = field.leaf()->enum_type()->FindValueByName(absl::AsciiStrToUpper(choice));
   if (value == nullptr) return std::nullopt;
   return sim::Override{field, value->number(), choice};
