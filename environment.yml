@@ -1,4 +1,4 @@
-# The toolchain for Linux systems other than Debian 12. It needs no root; see docs/building.md.
+# The toolchain for Linux systems other than Debian 12. It needs no root; see docs/install.md.
 name: bramah
 channels:
   - conda-forge

@@ -41,7 +41,7 @@ std::vector<NeededOption> OptionsFor(const zk::Needs& needs) {
   if (longest > defaults.zookeeper_timeout_max)
     options.push_back({"--zookeeper-timeout-max " + allowed(longest), "a session had a timeout of " + FormatDuration(longest)});
   if (needs.sasl_znodes > 0)
-    options.push_back({"SASL", absl::StrCat("znodes with sasl ACLs: ", needs.sasl_znodes, "; see docs/zookeeper-sasl.md")});
+    options.push_back({"SASL", absl::StrCat("znodes with sasl ACLs: ", needs.sasl_znodes, "; see docs/zookeeper.md#sasl")});
   if (needs.x509_znodes > 0) options.push_back({"--tls DIR", absl::StrCat("znodes with x509 ACLs: ", needs.x509_znodes)});
   return options;
 }

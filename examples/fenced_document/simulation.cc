@@ -1,4 +1,4 @@
-// A document that processes write in turn, under a lock, and a real mistake: see docs/own-service.md.
+// A document that processes write in turn, under a lock, and a real mistake: see docs/properties.md.
 #include <memory>
 #include <optional>
 #include <string>

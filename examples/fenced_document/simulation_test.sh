@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The mistake is found, and what remains of it is one pause, as docs/own-service.md says.
+# The mistake is found, and what remains of it is one pause, as docs/properties.md says.
 set -euo pipefail
 simulation=$1
 cd "$TEST_TMPDIR"

@@ -1,4 +1,4 @@
-# A campaign as an indexed Job, with one pod for each shard. See "On Kubernetes" in docs/campaigns.md.
+# A campaign as an indexed Job, with one pod for each shard. See "On Kubernetes" in docs/simulator.md.
 apiVersion: batch/v1
 kind: Job
 metadata: {name: seeds}

@@ -36,7 +36,7 @@ struct Violation {
   Time at = 0;          // real
   std::string message;  // what was seen, with names and numbers
   std::vector<Subject> subjects = {};
-  std::vector<Witness> witnesses = {};  // may be empty; docs/simulator.md says which checkers supply them
+  std::vector<Witness> witnesses = {};  // may be empty; papers/simulation.md says which checkers supply them
   std::string clause = {};              // The rule of the checker that was broken. Empty if the report names none.
 };
 

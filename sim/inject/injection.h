@@ -1,4 +1,4 @@
-// One fault at every step of a plan: the runs of `sim inject` (docs/inject.md).
+// One fault at every step of a plan: the runs of `sim inject` (docs/explore.md).
 #ifndef BRAMAH_SIM_INJECT_INJECTION_H_
 #define BRAMAH_SIM_INJECT_INJECTION_H_
 

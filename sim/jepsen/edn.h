@@ -1,4 +1,4 @@
-// Prints operations as a history in EDN, the form that Jepsen's checkers of linearizability read. docs/traces.md describes it.
+// Prints operations as a history in EDN, the form that Jepsen's checkers of linearizability read. docs/debugging.md describes it.
 #ifndef BRAMAH_SIM_JEPSEN_EDN_H_
 #define BRAMAH_SIM_JEPSEN_EDN_H_
 

@@ -118,7 +118,7 @@ TEST(OptionsTest, EachOptionKeepsWhatEachProfileIsAboutOrSaysThatItDoesNot) {
       std::set<std::string> wanted = absl::StrSplit(kIngredientsOfProfile.at(profile), ' ');
       if (options.service != 0) {
         options.programs.clear();
-        // A service replaces the workloads, and docs/own-service.md says what its swarm lacks.
+        // A service replaces the workloads, and docs/properties.md says what its swarm lacks.
         for (const char* work : {"GET", "SET", "LOCK", "LEAK", "REMOVE", "RANDOM"}) wanted.erase(work);
         if (profile.empty()) wanted = {"CRASH_PROCESS", "CRASH_MACHINE", "PAUSE", "CUT", "FAIL_SYNC", "BIT_FLIP", "drift", "ASK"};
       }
