@@ -41,7 +41,7 @@ constexpr HelpExamples kHelpExamples[] = {
     {"create", "bramah create --dir /ls/local/jobs", "bramah create /ls/local/jobs/first pending"},
     {"rm", "bramah rm /ls/local/jobs/first", "bramah rm --recursive /ls/local/jobs"},
     {"stat", "bramah stat /ls/local/app/config"},
-    {"acl", "bramah put --parents /ls/local/acl/writers 'ann bob'",
+    {"acl", R"sh(bramah put --parents /ls/local/acl/writers "$(whoami) ann")sh",
      "bramah acl /ls/local/app/config --write writers --change writers"},
     {"batch", R"sh(printf '%s\n' 'if /ls/local/app/config exists' 'add /ls/local/counter 1' | bramah batch)sh"},
     {"watch", "bramah watch /ls/local/app/config"},

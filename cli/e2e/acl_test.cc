@@ -84,6 +84,31 @@ TEST_F(AclTest, NoWayToChangeAListLocksItsWriterOutUnlessForced) {
   EXPECT_EQ(As("ann", {"put", list, "ann"}).code, 77);
 }
 
+TEST_F(AclTest, AListThatIsUnreadableOrGuardsItselfIsProtectedToo) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1", "--", "--operators", "ann"}));
+  const std::string team = "/ls/demo/acl/team";
+  ASSERT_EQ(As("ann", {"put", team, "ann bob"}).code, 0);
+  ASSERT_EQ(As("ann", {"acl", team, "--write", "team", "--change", "team"}).code, 0);
+  EXPECT_EQ(As("bob", {"rm", team}).code, 75);
+  EXPECT_EQ(As("ann", {"rm", team}).code, 0) << "an operator can create it again";
+  ASSERT_EQ(As("ann", {"acl", "/ls/demo/acl/operators", "--read", "nobody"}).code, 0);
+  EXPECT_EQ(As("ann", {"put", "/ls/demo/acl/operators", "anne"}).code, 75);
+  EXPECT_EQ(As("eve", {"put", "/ls/demo/acl/operators", "anne"}).code, 77);
+}
+
+TEST_F(AclTest, AMisspeltListDoesNotGetControlOfItselfUnlessForced) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
+  const std::string list = "/ls/demo/acl/operators";
+  ASSERT_EQ(As("ann", {"put", "--parents", list, "anne"}).code, 0);
+  EXPECT_EQ(As("ann", {"acl", list, "--write", "operators", "--change", "operators"}).code, 75);
+  EXPECT_EQ(As("ann", {"acl", list, "--write", "operators", "--change", "operators", "--force"}).code, 0);
+  for (const char* const path : {"/ls/demo", "/ls/demo/acl"}) {
+    EXPECT_EQ(As("ann", {"acl", path, "--change", "operators"}).code, 75) << path;
+    EXPECT_EQ(As("anne", {"acl", path, "--change", "operators"}).code, 0) << path;
+    EXPECT_EQ(As("ann", {"acl", path, "--change", "operators"}).code, 77) << path;
+  }
+}
+
 TEST_F(AclTest, AWriterWhoCanUndoItMayLeaveAList) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "1", "--", "--operators", "ann"}));
   const std::string list = "/ls/demo/acl/team";

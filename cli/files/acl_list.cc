@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
+#include "bramah/handle.h"
 #include "bramah/internal/command_line/text.h"
 #include "core/lock/acl.h"
 #include "net_real/base/words.h"
@@ -17,11 +18,11 @@ std::vector<std::string> PrincipalsIn(std::string_view path, std::string_view co
   return absl::StrSplit(std::string(contents), absl::ByAnyChar(" \t\r\n"), absl::SkipEmpty());
 }
 
-// A list that the caller may not read counts as one that lacks the caller.
-bool AclAdmitsCaller(const Context& context, Session& session, const std::string& cell, const std::string& acl) {
+// Returns whether the ACL lists the caller, or may do so because the caller cannot read it.
+bool MayAdmitCaller(const Context& context, Session& session, const std::string& cell, const std::string& acl) {
   if (acl == lock::kEveryone || acl == lock::kNobody) return acl == lock::kEveryone;
   const absl::StatusOr<File> list = session.Read(FormatGlobalName(cell, "/acl/" + acl));
-  return list.ok() && lock::Lists(list->contents, context.principal);
+  return list.ok() ? lock::Lists(list->contents, context.principal) : absl::IsPermissionDenied(list.status());
 }
 
 }  // namespace
@@ -42,14 +43,21 @@ std::optional<Failure> RefuseLockOut(const Context& context, Session& session, c
   if (!IsAclFile(list.path) || lock::Lists(contents.value_or(""), context.principal)) return std::nullopt;
   const std::string acl(BaseName(list.path));
   const std::string name = FormatGlobalName(list.cell, list.path);
-  // A list is put back by a write to its file or, once that is removed, to its directory.
-  const absl::StatusOr<Stat> guard = session.GetStat(contents.has_value() ? name : FormatGlobalName(list.cell, "/acl"));
-  if (!guard.ok() || guard->acl.write != acl || !AclAdmitsCaller(context, session, list.cell, acl)) return std::nullopt;
-  if (guard->acl.change != acl && AclAdmitsCaller(context, session, list.cell, guard->acl.change)) return std::nullopt;
+  // A list is put back by a write to its file or, once that is removed, to its directory. A file that the caller may not examine is
+  // taken to have the ACLs of that directory, which it has inherited.
+  const std::string directory = FormatGlobalName(list.cell, "/acl");
+  absl::StatusOr<Stat> guard = session.GetStat(contents.has_value() ? name : directory);
+  if (absl::IsPermissionDenied(guard.status())) guard = session.GetStat(directory);
+  const auto admits = [&](const std::string& other) { return MayAdmitCaller(context, session, list.cell, other); };
+  const auto still_admits = [&](const std::string& other) { return other != acl && admits(other); };
+  if (!guard.ok() || !admits(acl) || still_admits(guard->acl.write) || still_admits(guard->acl.change)) return std::nullopt;
+  // The cell rejects a caller who may not write the file, with a better error.
+  if (!Handle::Open(session, name).ok()) return std::nullopt;
   const bool has_joined_names = !FindJoinedNames(list.path, contents.value_or("")).empty();
+  const std::string remedy = has_joined_names ? "separate the names with spaces" : "keep your name in the list";
   return Failure{net_real::kExitConflict, "locked_out",
                  "you, '" + Escaped(context.principal) + "', would no longer be listed in " + name + ", and could not undo that",
-                 std::string(has_joined_names ? "separate the names with spaces" : "keep your name in the list") + ", or add --force"};
+                 remedy + ", or add --force"};
 }
 
 std::string FindJoinedNames(std::string_view path, std::string_view contents) {

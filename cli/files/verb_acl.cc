@@ -74,6 +74,16 @@ class AclLooker {
     return standing == Standing::kNobody || (standing == Standing::kMissing && !MayMakeLists());
   }
 
+  // Returns whether the caller would lose control of the root or of ACL files to a list that it could not add itself to.
+  bool HandsOverControl() {
+    const std::string list = "/acl/" + args_.acl.change;
+    const bool is_administrative = target_.path == "/" || target_.path == "/acl" || target_.path == list;
+    if (!is_administrative || Look(args_.acl.change) != Standing::kOthers) return false;
+    if (!Handle::Open(session_, FormatGlobalName(target_.cell, target_.path), {.write = false, .change_acl = true}).ok())
+      return false;
+    return target_.path == list && !args_.acl.write.empty() ? Look(args_.acl.write) != Standing::kListed : !MayWrite(list);
+  }
+
   // What the caller should know of the names that were set.
   void Tell() {
     if (!args_.sets()) return;
@@ -209,6 +219,12 @@ int RunAcl(const Context& context, const AclArgs& args) {
                   {net_real::kExitConflict, "locked_out", "nobody could ever change the ACL of " + args.path + " again: " + list,
                    "name an ACL that lists you, or add --force if that is what you want"});
   }
+  if (!args.acl.change.empty() && !args.force && looker.HandsOverControl()) {
+    return Report(context, {net_real::kExitConflict, "locked_out",
+                            "you could not undo this, because " + looker.ListName(args.acl.change) + " does not list '" +
+                                Escaped(context.principal) + "'",
+                            "add your name to that list first, or add --force"});
+  }
   const std::string name = FormatGlobalName(target.cell, target.path);
   uint64_t generation = 0;
   absl::Status status = args.sets() ? Set(*session, args, name, &generation) : absl::OkStatus();
@@ -231,13 +247,13 @@ void AddAclVerb(CLI::App& app, Context& context) {
       ->type_name("NAME");
   verb->add_option("--change", args->acl.change, "ACL for changing the node's ACL names")->check(named)->type_name("NAME");
   verb->add_option("--if-generation", args->if_generation, "Apply only if the ACL generation is N")->type_name("N");
-  verb->add_flag("--force", args->force, "Set --change even if no principal could change the ACL names again");
+  verb->add_flag("--force", args->force, "Set --change even if that locks you or all principals out");
   verb->footer(
       "An ACL is the cell's file /acl/NAME, which lists principals separated by spaces or line breaks. 'everyone' and\n"
       "'nobody' need no file. A missing file counts as an empty list and causes a warning. New nodes inherit their\n"
       "directory's ACL names. Permissions are checked when a node is opened or removed, or its ACL names are set.\n"
       "A warning also appears while every principal can edit a list or change the node's ACL names.\n"
-      "Exit 77: permission denied. Exit 75: the change was rejected because no principal could undo it.");
+      "Exit 77: permission denied. Exit 75: the change was rejected because it would lock you or all principals out.");
   verb->callback([args, &context] { context.run = [args, &context] { return RunAcl(context, *args); }; });
 }
 
