@@ -69,7 +69,7 @@ std::vector<std::string> FindNamesakes(const CLI::App& group, const std::string&
   return found;
 }
 
-// `word` may be the value of an option that belongs behind the verb, or a subcommand of another group.
+// `word` may be the value of an option that belongs behind the verb, or a subcommand whose group is missing.
 Failure NoSuchVerb(const CLI::App& app, const std::string& known, const std::vector<std::string>& args, const std::string& word) {
   const auto at = std::find(args.begin(), args.end(), word);
   const std::string before = at == args.begin() ? "" : *std::prev(at);
@@ -77,12 +77,15 @@ Failure NoSuchVerb(const CLI::App& app, const std::string& known, const std::vec
     return UsageFailure("'" + known + "' has no option '" + before + "'",
                         "write a command's options after its name, or run '" + known + " --help'");
   }
-  const std::vector<std::string> namesakes = FindNamesakes(app, "bramah", word);
+  // A group that was named is probably the right one.
+  const std::vector<std::string> namesakes = known == "bramah" ? FindNamesakes(app, known, word) : std::vector<std::string>();
   return UsageFailure("'" + known + "' has no command '" + word + "'",
                       namesakes.empty() ? "run '" + known + " --help'" : "use " + absl::StrJoin(namesakes, " or "));
 }
 
 Failure NoSuchOption(const CLI::App& verb, const std::string& known, const std::string& option) {
+  if (verb.get_option_no_throw(option.substr(0, option.find('='))) != nullptr)
+    return UsageFailure("'" + option + "' stands before '" + verb.get_name() + "'", "write a command's options after its name");
   const bool means_seeds = option.substr(0, option.find('=')) == "--seed" && verb.get_option_no_throw("--seeds") != nullptr;
   return UsageFailure("'" + known + "' has no option '" + option + "'",
                       means_seeds ? "pass a range, as in --seeds 0..100, or run one seed with 'bramah sim replay SEED'"

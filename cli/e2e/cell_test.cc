@@ -448,7 +448,7 @@ TEST_F(CellTest, ASequencerIsGoodForAsLongAsTheLockIsHeld) {
 TEST_F(CellTest, ReplicasAreGivenWhatFollowsTheDashes) {
   const Finished up = Bramah({"cell", "up", "-n", "1", "--dir", scratch_ + "/cell", "--", "--leese", "5s"});
   EXPECT_EQ(up.code, 64);
-  EXPECT_EQ(LineAfter(up.err, "bramah: usage: "), "'bramah server' has no option '--leese'; run 'bramah server --help'") << up.err;
+  EXPECT_EQ(LineAfter(up.err, "bramah: usage: "), "'bramah server' has no option '--leese'; run 'bramah server --help'");
 }
 
 // [C-44]

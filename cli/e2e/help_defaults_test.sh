@@ -97,7 +97,7 @@ of_the_simulator() {
   says "sim run" --clients "default: 1 to 20, chosen by the seed"
   [[ $(drawn clients) =~ ^1\ .*\ 20$ ]] || fail "the numbers of clients are $(drawn clients)"
   says "sim run" --reads "default: chosen by the seed"
-  [[ $(grep -l 'quorum_reads: true' plan*) && $(grep -L 'quorum_reads: true' plan*) ]] || fail "all seeds read in the same way"
+  [ "$(grep -hc 'quorum_reads: true' plan* | sort -u | xargs)" = "0 1" ] || fail "all seeds read in the same way"
   says "sim run" --durability "default: always, unless the profile sets it"
   if bramah sim plan 7 --profile failover | grep durability; then fail "the profile failover does not always sync"; fi
   bramah sim plan 7 --profile unsynced | grep durability

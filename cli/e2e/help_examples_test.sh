@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Every help page has an example, and each example works as it is printed. The ports are fixed, so the test has its own network.
+started=''  # The function start sets it.
 source cli/e2e/help_lib.sh "$1"
 
 # try PAGE [TEXT]: runs the examples of the page. With TEXT, the last one keeps running, and has to print that.

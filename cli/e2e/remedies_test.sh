@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Makes ordinary mistakes, and follows the remedy of each error.
+started=''  # The function start sets it.
 source cli/e2e/help_lib.sh "$1"
 
 # advises REMEDY COMMAND...: the command fails, and its error has that text.
@@ -12,6 +13,9 @@ with_subcommands() {
   advises "use 'bramah sim replay'" bramah replay 7
   bramah sim replay 7 --to 1s > /dev/null
   advises "use 'bramah sim list' or 'bramah locks list' or " bramah list
+  advises "run 'bramah snapshot --help'" bramah snapshot create
+  advises "write a command's options after its name" bramah sim --details run --seeds 0..1
+  bramah sim run --details --seeds 0..1
   [ "$(bramah help)" = "$(bramah --help)" ] || fail "'bramah help' differs from --help"
   [ "$(bramah help sim run)" = "$(bramah sim run --help)" ] || fail "'bramah help sim run' differs from --help"
 }
