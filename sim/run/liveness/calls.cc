@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "sim/base/command_facts.h"
 #include "sim/base/incarnation.h"
+#include "sim/plan/plan.h"
 #include "sim/plan/timing.h"
 #include "sim/run/liveness/deadlines.h"
 #include "sim/run/liveness/obstacles.h"

@@ -34,8 +34,8 @@ Duration EntriesTime(const World& world, uint64_t entries);
 Duration BytesTime(const v1::Plan& plan);
 // Until an empty replica has the leader's state.
 Duration CatchUpTime(const World& world);
-// Until the log has carried the operations that the applications have begun. A learner that gets entries no faster than the leader
-// appends them catches up only then [D-59].
+// Until the log has carried the operations that the applications have begun. A learner that gets entries no faster than the
+// leader appends them catches up only then [D-59].
 Duration BacklogTime(const World& world);
 // Until the applications have finished the operations that they have begun.
 Duration WorkTime(const World& world);
