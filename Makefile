@@ -20,7 +20,7 @@ help:
 	@echo 'make bench                 measure the simulator on testdata/plans/bench.plan'
 	@echo 'make bench-core            measure throughput and memory of the core'
 	@echo 'make bench-peers           compare throughput and latency with etcd and ZooKeeper: a table and a plot'
-	@echo 'make picture               renew the pictures of the README and of the gallery'
+	@echo 'make picture               renew the pictures of the README and of the manual'
 	@echo 'make features              list the implemented features of the Chubby paper, each with its tests'
 	@echo 'make sizes                 list the largest files and functions'
 	@echo 'make setup                 look for what the build, the tests and .ci/run need; on Debian 12, install it'
@@ -64,14 +64,11 @@ papers:
 	@tools/setup tools/packages.txt papers/packages.txt
 	@papers/run
 
-demo: build
+demo:
 	@tools/demo
 
 picture: setup build
-	@tools/demo catch_a_bug take_picture
-	@tools/browser/gallery
-	@bin/bramah sim compare --plan testdata/plans/flaky_follower.plan --seeds 0..100 --vary pre_vote=true,false --html bin/compare.html
-	@tools/browser/screenshot bin/compare.html docs/compare.png 502
+	@tools/pictures renew
 
 test:
 	@tools/setup tools/packages.txt tools/check_packages.txt
