@@ -5,7 +5,8 @@ set -euo pipefail
 unset "${!BRAMAH_@}"
 PATH=$(dirname "$(realpath -s "$1")"):$PATH
 source_root=$PWD
-cd "$(mktemp -d "${TEST_TMPDIR:-/tmp}/help.XXXXXX")"
+scratch=$(mktemp -d -p "${TEST_TMPDIR:-/tmp}")
+cd "$scratch"
 # A busy machine can keep a cell from answering within the default.
 export BRAMAH_TIMEOUT=60s
 
@@ -14,7 +15,7 @@ stop_all() {
   [ -z "${BRAMAH_CELL_DIR:-}" ] || bramah cell down &> /dev/null || true
   wait
 }
-trap stop_all EXIT
+trap 'stop_all; rm -rf "$scratch"' EXIT
 
 fail() {
   echo "FAILED: $*" >&2
@@ -33,7 +34,7 @@ await() {
 # start TEXT LINE: runs the command line in the background until it has printed TEXT. Its process id is in $started.
 start() {
   local log
-  log=$(mktemp -p . log.XXXXXX)
+  log=$(mktemp -p .)
   bash -c "exec $2" > "$log" 2>&1 &
   # shellcheck disable=SC2034  # The tests use it.
   started=$!
