@@ -3,7 +3,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,6 +14,8 @@
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
 #include "cli/client/library.h"
+#include "cli/files/acl_reader.h"
+#include "cli/files/lock_out.h"
 #include "cli/files/verbs.h"
 #include "core/api/path.h"
 #include "nlohmann/json.hpp"
@@ -33,76 +34,29 @@ struct AclArgs {
   bool sets() const { return !acl.read.empty() || !acl.write.empty() || !acl.change.empty(); }
 };
 
-// What an ACL means for the caller.
-enum class Standing {
-  kListed,
-  kOthers,   // it lists others only
-  kEmpty,    // its file lists nobody
-  kMissing,  // it has no file
-  kNobody,   // it is 'nobody', which never has one
-  kUnknown,  // the caller may not read it
-};
-
-// Looks at the lists that the names stand for. Borrows everything.
-class AclLooker {
+// Warns of surprising effects of the names that were set for the node at `path`. Borrows everything.
+class AclAdvisor {
  public:
-  AclLooker(const Context& context, Session& session, const GlobalName& target, const AclArgs& args)
-      : context_(context), session_(session), target_(target), args_(args) {}
+  AclAdvisor(const Context& context, const AclReader& acls, const std::string& path, const Acl& names)
+      : context_(context), acls_(acls), path_(path), names_(names) {}
 
-  std::string ListName(const std::string& acl) const { return FormatGlobalName(target_.cell, "/acl/" + acl); }
-
-  Standing Look(const std::string& acl) {
-    if (acl == "everyone") return Standing::kListed;
-    if (acl == "nobody") return Standing::kNobody;
-    const absl::StatusOr<File> list = session_.Read(ListName(acl));
-    if (!list.ok()) {
-      const bool missing = absl::IsNotFound(list.status()) || FailureOf(list.status()).code == "not_a_directory";
-      return missing ? Standing::kMissing : Standing::kUnknown;
-    }
-    std::istringstream names(list->contents);
-    bool any = false;
-    for (std::string name; names >> name; any = true) {
-      if (name == context_.principal) return Standing::kListed;
-    }
-    return any ? Standing::kOthers : Standing::kEmpty;
-  }
-
-  // Nobody would be left who may change the names, and the caller could not put anybody on that list.
-  bool LocksOut() {
-    const Standing standing = Look(args_.acl.change);
-    if (standing == Standing::kEmpty) return !MayWrite("/acl/" + args_.acl.change);
-    return standing == Standing::kNobody || (standing == Standing::kMissing && !MayMakeLists());
-  }
-
-  // Returns whether the caller would lose control of the root or of ACL files to a list that it could not add itself to.
-  bool HandsOverControl() {
-    const std::string list = "/acl/" + args_.acl.change;
-    const bool is_administrative = target_.path == "/" || target_.path == "/acl" || target_.path == list;
-    if (!is_administrative || Look(args_.acl.change) != Standing::kOthers) return false;
-    if (!Handle::Open(session_, FormatGlobalName(target_.cell, target_.path), {.write = false, .change_acl = true}).ok())
-      return false;
-    return target_.path == list && !args_.acl.write.empty() ? Look(args_.acl.write) != Standing::kListed : !MayWrite(list);
-  }
-
-  // What the caller should know of the names that were set.
   void Tell() {
-    if (!args_.sets()) return;
     std::map<std::string, std::string> rights;  // by ACL
     const auto add = [&rights](const std::string& acl, const std::string& right) {
       if (!acl.empty()) rights[acl] += (rights[acl].empty() ? "" : " or ") + right;
     };
-    add(args_.acl.read, "read");
-    add(args_.acl.write, "write");
-    add(args_.acl.change, "change the ACL of");
-    for (const auto& [acl, right] : rights) TellOf(acl, right, Look(acl));
+    add(names_.read, "read");
+    add(names_.write, "write");
+    add(names_.change, "change the ACL of");
+    for (const auto& [acl, right] : rights) TellOf(acl, right, acls_.Read(acl));
     if (!warned_ || !context_.json) WarnOfBypass(rights);  // programs that read JSON expect one object
   }
 
  private:
   // A restriction is void while every principal can edit its list or set other names.
   void WarnOfBypass(const std::map<std::string, std::string>& rights) {
-    const std::string name = FormatGlobalName(target_.cell, target_.path);
-    const std::string& change = args_.acl.change;
+    const std::string name = acls_.NameOf(path_);
+    const std::string& change = names_.change;
     const std::string owners = change.empty() || change == "everyone" || change == "nobody" ? "NAME" : change;
     std::vector<std::string> ways;
     std::vector<std::string> commands;
@@ -110,12 +64,12 @@ class AclLooker {
     for (const auto& [acl, right] : rights) {
       restricts = restricts || acl != "everyone";
       if (acl == "everyone" || acl == "nobody") continue;
-      const absl::StatusOr<Stat> list = session_.GetStat(ListName(acl));
+      const absl::StatusOr<Stat> list = acls_.GetStat("/acl/" + acl);
       if (!list.ok() || (list->acl.write != "everyone" && list->acl.change != "everyone")) continue;
-      ways.push_back("add itself to " + ListName(acl));
-      commands.push_back(QuotedLine({"bramah", "acl", ListName(acl), "--write", owners, "--change", owners}));
+      ways.push_back("add itself to " + acls_.NameOfList(acl));
+      commands.push_back(QuotedLine({"bramah", "acl", acls_.NameOfList(acl), "--write", owners, "--change", owners}));
     }
-    const absl::StatusOr<Stat> node = session_.GetStat(name);
+    const absl::StatusOr<Stat> node = acls_.GetStat(path_);
     if (restricts && node.ok() && node->acl.change == "everyone") {
       ways.push_back("change the ACL of " + name);
       commands.push_back(QuotedLine({"bramah", "acl", name, "--change", owners}));
@@ -125,31 +79,18 @@ class AclLooker {
          "restrict that too: " + absl::StrJoin(commands, " && "));
   }
 
-  bool MayWrite(const std::string& path) { return Handle::Open(session_, FormatGlobalName(target_.cell, path)).ok(); }
-
-  bool IsThere(const std::string& path) {
-    return !absl::IsNotFound(Handle::Open(session_, FormatGlobalName(target_.cell, path), {.write = false}).status());
-  }
-
-  // Whether the caller could make a file in /acl afterwards, and that directory itself if there is none.
-  bool MayMakeLists() {
-    const std::string directory = IsThere("/acl") ? "/acl" : "/";
-    if (target_.path == directory && !args_.acl.write.empty()) return Look(args_.acl.write) == Standing::kListed;
-    return MayWrite(directory);
-  }
-
-  void TellOf(const std::string& acl, const std::string& right, Standing standing) {
-    const std::string list = ListName(acl);
-    const std::string name = FormatGlobalName(target_.cell, target_.path);
-    if (standing == Standing::kMissing || standing == Standing::kEmpty) {
+  void TellOf(const std::string& acl, const std::string& right, Listing listing) {
+    const std::string list = acls_.NameOfList(acl);
+    const std::string name = acls_.NameOf(path_);
+    if (listing == Listing::kMissing || listing == Listing::kEmpty) {
       const std::string make =
-          IsThere("/acl") ? "" : QuotedLine({"bramah", "create", "--dir", FormatGlobalName(target_.cell, "/acl")}) + " && ";
+          acls_.Exists("/acl") ? "" : QuotedLine({"bramah", "create", "--dir", acls_.NameOf("/acl")}) + " && ";
       warned_ = true;
       Warn(context_,
-           list + (standing == Standing::kMissing ? " does not exist" : " is empty") + ", so nobody may " + right + " " + name,
+           list + (listing == Listing::kMissing ? " does not exist" : " is empty") + ", so nobody may " + right + " " + name,
            "list the allowed principals, separated by spaces: " + make +
                QuotedLine({"bramah", "put", list, context_.principal + " ..."}));
-    } else if (standing == Standing::kOthers && acl == args_.acl.change) {
+    } else if (listing == Listing::kOthers && acl == names_.change) {
       warned_ = true;
       Warn(context_,
            "you may not change the ACL of " + name + " any more, because " + list + " does not list '" + context_.principal + "'",
@@ -158,9 +99,9 @@ class AclLooker {
   }
 
   const Context& context_;
-  Session& session_;
-  const GlobalName& target_;
-  const AclArgs& args_;
+  const AclReader& acls_;
+  const std::string& path_;
+  const Acl& names_;
   bool warned_ = false;
 };
 
@@ -210,26 +151,15 @@ int RunAcl(const Context& context, const AclArgs& args) {
   }
   absl::StatusOr<Session> session = OpenSession(context, target.cell);
   if (!session.ok()) return Finish(context, session.status());
-  AclLooker looker(context, *session, target, args);
-  if (!args.acl.change.empty() && !args.force && looker.LocksOut()) {
-    const std::string& change = args.acl.change;
-    const std::string list =
-        change == "nobody" ? "the ACL 'nobody' denies all principals" : looker.ListName(change) + " lists nobody";
-    return Report(context,
-                  {net_real::kExitConflict, "locked_out", "nobody could ever change the ACL of " + args.path + " again: " + list,
-                   "name an ACL that lists you, or add --force if that is what you want"});
-  }
-  if (!args.acl.change.empty() && !args.force && looker.HandsOverControl()) {
-    return Report(context, {net_real::kExitConflict, "locked_out",
-                            "you could not undo this, because " + looker.ListName(args.acl.change) + " does not list '" +
-                                Escaped(context.principal) + "'",
-                            "add your name to that list first, or add --force"});
+  const AclReader acls(*session, target.cell, context.principal);
+  if (!args.force) {
+    if (auto failure = RefuseLockOutByNames(acls, target.path, args.acl)) return Report(context, *failure);
   }
   const std::string name = FormatGlobalName(target.cell, target.path);
   uint64_t generation = 0;
   absl::Status status = args.sets() ? Set(*session, args, name, &generation) : absl::OkStatus();
   if (status.ok()) status = Show(context, *session, args, name, generation);
-  if (status.ok()) looker.Tell();
+  if (status.ok() && args.sets()) AclAdvisor(context, acls, target.path, args.acl).Tell();
   return Finish(context, status);
 }
 

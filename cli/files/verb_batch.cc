@@ -14,6 +14,7 @@
 #include "cli/client/library.h"
 #include "cli/files/acl_list.h"
 #include "cli/files/batch_script.h"
+#include "cli/files/lock_out.h"
 #include "cli/files/verbs.h"
 #include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
@@ -64,8 +65,9 @@ std::optional<Failure> FindAmbiguity(Session& session, const BatchLine& line) {
 }
 
 std::optional<Failure> FindLockOut(const Context& context, Session& session, const BatchLine& line) {
-  if (line.part.kind() == v1::SET_CONTENTS) return RefuseLockOut(context, session, line.target, line.part.contents());
-  return line.part.kind() == v1::DELETE ? RefuseLockOut(context, session, line.target, std::nullopt) : std::nullopt;
+  const AclReader acls(session, line.target.cell, context.principal);
+  if (line.part.kind() == v1::SET_CONTENTS) return RefuseLockOutByContents(acls, line.target.path, line.part.contents());
+  return line.part.kind() == v1::DELETE ? RefuseLockOutByContents(acls, line.target.path, std::nullopt) : std::nullopt;
 }
 
 // One handle for each node that is there; for writing if anything is to be changed through it.

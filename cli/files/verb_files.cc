@@ -16,6 +16,7 @@
 #include "bramah/recipes.h"
 #include "cli/client/library.h"
 #include "cli/files/acl_list.h"
+#include "cli/files/lock_out.h"
 #include "cli/files/verbs.h"
 #include "cli/process/loop.h"
 #include "core/base/problem.h"
@@ -117,7 +118,9 @@ void WarnOfList(const Context& context, const std::string& name, const std::stri
 // Checks a write of `contents` to the node `name`, or without them its removal.
 std::optional<Failure> CheckLockOut(const Context& context, const FileArgs& args, const std::string& name, Session& session,
                                     const std::optional<std::string>& contents) {
-  return args.force ? std::nullopt : RefuseLockOut(context, session, ParseGlobalName(name).value_or(GlobalName()), contents);
+  if (args.force) return std::nullopt;
+  const GlobalName target = ParseGlobalName(name).value_or(GlobalName());
+  return RefuseLockOutByContents(AclReader(session, target.cell, context.principal), target.path, contents);
 }
 
 // Commits `change` to the node `name` under --sequencer. With `parents`, its missing directories are created in the same way.

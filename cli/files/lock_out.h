@@ -1,0 +1,25 @@
+// Refuses changes of access rights that the caller could not undo. Each refusal has exit code 75, and --force overrules it.
+#ifndef BRAMAH_CLI_FILES_LOCK_OUT_H_
+#define BRAMAH_CLI_FILES_LOCK_OUT_H_
+
+#include <optional>
+#include <string>
+
+#include "bramah/client.h"
+#include "bramah/internal/command_line/context.h"
+#include "cli/files/acl_reader.h"
+
+namespace bramah::cli {
+
+// Checks a write of `contents` to the node at `path`, or without them its removal. It fails if the node is an ACL file that lists
+// the caller, would no longer do so, and to which the caller could not add itself again.
+std::optional<Failure> RefuseLockOutByContents(const AclReader& acls, const std::string& path,
+                                               const std::optional<std::string>& contents);
+
+// Checks new ACL `names` for the node at `path`; an empty name stays as it is. It fails if nobody could change the names again,
+// or if the caller would lose control of the root or of ACL files.
+std::optional<Failure> RefuseLockOutByNames(const AclReader& acls, const std::string& path, const Acl& names);
+
+}  // namespace bramah::cli
+
+#endif  // BRAMAH_CLI_FILES_LOCK_OUT_H_
