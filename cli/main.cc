@@ -142,7 +142,8 @@ int Written(const Context& context, int code) {
 }
 
 int Main(int argc, char** argv) {
-  const std::vector<std::string> all = WithoutHelpVerb({argv + 1, argv + argc});
+  const std::vector<std::string> typed(argv + 1, argv + argc);
+  const std::vector<std::string> all = WithoutHelpVerb(typed);
   std::vector<std::string> args = all;
   Context context;
   SplitCommand(args, context);
@@ -155,6 +156,9 @@ int Main(int argc, char** argv) {
   PointToGlobals(app);
   app.footer(app.get_footer() + "\n\n" + kFooter);  // now, or every verb would inherit it
   context.json = WantsJson(args);
+  if (VerbOf(typed) == "help") {
+    if (auto failure = FindUnknownVerb(app, all)) return Report(context, *failure);
+  }
   const LostValues lost = FindLostValues(app, args);
   if (lost.failure.has_value() && !AsksForHelp(args)) return Report(context, *lost.failure);
   try {

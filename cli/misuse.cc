@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "bramah/internal/command_line/shell_word.h"
 #include "bramah/internal/command_line/text.h"
+#include "core/base/edit_distance.h"
 
 namespace bramah::cli {
 namespace {
@@ -37,6 +38,14 @@ const CLI::App* FindVerb(const CLI::App& app, const std::string& name) {
   return verbs.empty() ? nullptr : verbs[0];
 }
 
+// Returns the option of `verb` or of its parents that `arg` names, with or without a value; null if there is none.
+const CLI::Option* FindOption(const CLI::App* verb, const std::string& arg) {
+  for (; verb != nullptr && arg.starts_with('-'); verb = verb->get_parent()) {
+    if (const CLI::Option* const option = verb->get_option_no_throw(arg.substr(0, arg.find('=')))) return option;
+  }
+  return nullptr;
+}
+
 // `lock PATH CMD ARGS...`, as others take it: where the command begins; 0 if this is something else, a mistyped option for
 // example.
 size_t CommandWithoutDashes(const CLI::App& verb, const std::vector<std::string>& args) {
@@ -58,10 +67,16 @@ size_t CommandWithoutDashes(const CLI::App& verb, const std::vector<std::string>
   return 0;
 }
 
+// Subcommands and options without a group are hidden from the help.
+template <class T>
+bool IsShown(const T* item) {
+  return !item->get_group().empty();
+}
+
 // Returns each subcommand below `group`, at any depth, that is called `name`, as it is typed after `prefix`: "'bramah sim run'".
 std::vector<std::string> FindNamesakes(const CLI::App& group, const std::string& prefix, const std::string& name) {
   std::vector<std::string> found;
-  for (const CLI::App* verb : group.get_subcommands([](const CLI::App* each) { return !each->get_group().empty(); })) {
+  for (const CLI::App* verb : group.get_subcommands(IsShown<CLI::App>)) {
     const std::string whole = prefix + " " + verb->get_name();
     if (verb->get_name() == name) found.push_back("'" + whole + "'");
     for (std::string& below : FindNamesakes(*verb, whole, name)) found.push_back(std::move(below));
@@ -69,35 +84,75 @@ std::vector<std::string> FindNamesakes(const CLI::App& group, const std::string&
   return found;
 }
 
+// Returns the remedy for a word that the command `known` does not take. It suggests one of `names` that differs by a slip.
+std::string SuggestOrHelp(const std::string& known, const std::string& word, const std::vector<std::string>& names) {
+  constexpr size_t kSlipsMax = 2;
+  const std::string help = "run '" + known + " --help'";
+  const std::string nearest = NearestName(word, names);
+  const size_t letters = word.size() - std::min(word.size(), word.find_first_not_of('-'));
+  const bool is_near = !nearest.empty() && EditDistance(word, nearest) <= std::min(kSlipsMax, letters / 2);
+  return is_near ? "the nearest is '" + nearest + "', or " + help : help;
+}
+
+std::vector<std::string> VerbNames(const CLI::App& group) {
+  std::vector<std::string> names;
+  for (const CLI::App* verb : group.get_subcommands(IsShown<CLI::App>)) names.push_back(verb->get_name());
+  return names;
+}
+
+// Returns the long options of `verb` and of its parents.
+std::vector<std::string> OptionNames(const CLI::App& verb) {
+  std::vector<std::string> names;
+  for (const CLI::App* at = &verb; at != nullptr; at = at->get_parent()) {
+    for (const CLI::Option* option : at->get_options(IsShown<CLI::Option>)) {
+      for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
+    }
+  }
+  return names;
+}
+
 // `word` may be the value of an option that belongs behind the verb, or a subcommand whose group is missing.
-Failure NoSuchVerb(const CLI::App& app, const std::string& known, const std::vector<std::string>& args, const std::string& word) {
+Failure NoSuchVerb(const CLI::App& group, const std::string& known, const std::vector<std::string>& args,
+                   const std::string& word) {
   const auto at = std::find(args.begin(), args.end(), word);
   const std::string before = at == args.begin() ? "" : *std::prev(at);
-  if (before.starts_with("--") && before != "--" && before.find('=') == std::string::npos && !app.get_option_no_throw(before)) {
+  if (before.starts_with("--") && before != "--" && before.find('=') == std::string::npos && !FindOption(&group, before)) {
     return UsageFailure("'" + known + "' has no option '" + before + "'",
                         "write a command's options after its name, or run '" + known + " --help'");
   }
   // A group that was named is probably the right one.
-  const std::vector<std::string> namesakes = known == "bramah" ? FindNamesakes(app, known, word) : std::vector<std::string>();
+  const std::vector<std::string> namesakes = known == "bramah" ? FindNamesakes(group, known, word) : std::vector<std::string>();
   return UsageFailure("'" + known + "' has no command '" + word + "'",
-                      namesakes.empty() ? "run '" + known + " --help'" : "use " + absl::StrJoin(namesakes, " or "));
+                      namesakes.empty() ? SuggestOrHelp(known, word, VerbNames(group))
+                                        : "use " + absl::StrJoin(namesakes, " or "));
 }
 
 Failure NoSuchOption(const CLI::App& verb, const std::string& known, const std::string& option) {
-  if (verb.get_option_no_throw(option.substr(0, option.find('='))) != nullptr)
+  const std::string name = option.substr(0, option.find('='));
+  if (verb.get_option_no_throw(name) != nullptr)
     return UsageFailure("'" + option + "' stands before '" + verb.get_name() + "'", "write a command's options after its name");
-  const bool means_seeds = option.substr(0, option.find('=')) == "--seed" && verb.get_option_no_throw("--seeds") != nullptr;
+  const bool means_seeds = name == "--seed" && verb.get_option_no_throw("--seeds") != nullptr;
   return UsageFailure("'" + known + "' has no option '" + option + "'",
                       means_seeds ? "pass a range, as in --seeds 0..100, or run one seed with 'bramah sim replay SEED'"
-                                  : "run '" + known + " --help'");
+                                  : SuggestOrHelp(known, name, OptionNames(verb)));
 }
 
-// Returns the option of `verb` or of its parents that `arg` names, with or without a value; null if there is none.
-const CLI::Option* FindOption(const CLI::App* verb, const std::string& arg) {
-  for (; verb != nullptr && arg.starts_with('-'); verb = verb->get_parent()) {
-    if (const CLI::Option* const option = verb->get_option_no_throw(arg.substr(0, arg.find('=')))) return option;
+// The subcommand that a command line names, as far as it exists.
+struct NamedVerb {
+  const CLI::App* verb = nullptr;
+  std::string typed;               // Such as "bramah sim run".
+  std::optional<Failure> failure;  // Set if the next word is no subcommand of `verb`.
+};
+
+NamedVerb FollowVerbs(const CLI::App& app, const std::vector<std::string>& args) {
+  NamedVerb named{&app, "bramah", std::nullopt};
+  for (const std::string& word : Words(args, 2)) {
+    if (!HasVerbs(*named.verb)) break;
+    const CLI::App* const next = FindVerb(*named.verb, word);
+    if (next == nullptr) return {named.verb, named.typed, NoSuchVerb(*named.verb, named.typed, args, word)};
+    named = {next, named.typed + " " + word, std::nullopt};
   }
-  return nullptr;
+  return named;
 }
 
 bool MayNotBeEmpty(const CLI::Option& option) {
@@ -144,16 +199,13 @@ LostValues FindLostValues(const CLI::App& app, const std::vector<std::string>& a
   return lost;
 }
 
+std::optional<Failure> FindUnknownVerb(const CLI::App& app, const std::vector<std::string>& args) {
+  return FollowVerbs(app, args).failure;
+}
+
 Failure Misuse(const CLI::App& app, const std::vector<std::string>& args, const std::string& problem) {
-  std::string known = "bramah";
-  const CLI::App* at = &app;
-  for (const std::string& word : Words(args, 2)) {
-    if (!HasVerbs(*at)) break;
-    const CLI::App* verb = FindVerb(*at, word);
-    if (verb == nullptr) return NoSuchVerb(app, known, args, word);
-    known += " " + word;
-    at = verb;
-  }
+  const auto [at, known, unknown_verb] = FollowVerbs(app, args);
+  if (unknown_verb.has_value()) return *unknown_verb;
   const bool runs_commands = at->get_name() == "lock" || at->get_name() == "elect";
   if (const size_t command = runs_commands ? CommandWithoutDashes(*at, args) : 0; command != 0) {
     const auto dashes = std::find(args.begin(), args.begin() + static_cast<ptrdiff_t>(command), "--");

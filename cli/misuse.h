@@ -17,6 +17,8 @@ bool HasVerbs(const CLI::App& app);
 std::string VerbOf(const std::vector<std::string>& args);
 // Turns `help sim run` into `sim run --help`, and returns any other arguments unchanged.
 std::vector<std::string> WithoutHelpVerb(std::vector<std::string> args);
+// Returns the error for a subcommand in `args` that does not exist.
+std::optional<Failure> FindUnknownVerb(const CLI::App& app, const std::vector<std::string>& args);
 // `args` are all of them, also what follows `--`; `problem` is the parser's.
 Failure Misuse(const CLI::App& app, const std::vector<std::string>& args, const std::string& problem);
 

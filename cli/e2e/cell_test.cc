@@ -448,7 +448,8 @@ TEST_F(CellTest, ASequencerIsGoodForAsLongAsTheLockIsHeld) {
 TEST_F(CellTest, ReplicasAreGivenWhatFollowsTheDashes) {
   const Finished up = Bramah({"cell", "up", "-n", "1", "--dir", scratch_ + "/cell", "--", "--leese", "5s"});
   EXPECT_EQ(up.code, 64);
-  EXPECT_EQ(LineAfter(up.err, "bramah: usage: "), "'bramah server' has no option '--leese'; run 'bramah server --help'");
+  EXPECT_EQ(LineAfter(up.err, "bramah: usage: "),
+            "'bramah server' has no option '--leese'; the nearest is '--lease', or run 'bramah server --help'");
 }
 
 // [C-44]

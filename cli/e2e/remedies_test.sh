@@ -16,6 +16,12 @@ with_subcommands() {
   advises "run 'bramah snapshot --help'" bramah snapshot create
   advises "write a command's options after its name" bramah sim --details run --seeds 0..1
   bramah sim run --details --seeds 0..1
+  advises "the nearest is 'status'" bramah stauts
+  advises "the nearest is 'status'" bramah help stauts
+  advises "the nearest is 'replay'" bramah sim repaly 7
+  advises "the nearest is '--details'" bramah sim run --detail --seeds 0..1
+  advises "the nearest is '--timeout'" bramah ls --timout=1s /ls/local
+  advises "has no command 'frobnicate'; run 'bramah --help'" bramah frobnicate
   [ "$(bramah help)" = "$(bramah --help)" ] || fail "'bramah help' differs from --help"
   [ "$(bramah help sim run)" = "$(bramah sim run --help)" ] || fail "'bramah help sim run' differs from --help"
 }
