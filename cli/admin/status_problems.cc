@@ -39,17 +39,24 @@ bool LacksQuorum(const CellSurvey& survey) {
   return silent > 0 && 2 * silent >= CountVoters(survey.members);
 }
 
+// A replica whose connection was rejected, such as for an expired certificate, runs and needs no replacement.
+Problem WhyUnreachable(const CellSurvey& survey, const v1::Member& member) {
+  const std::string cause = "replica " + std::to_string(member.id()) + " is unreachable at " + Escaped(member.endpoint());
+  for (const net_real::ReplicaStatus& replica : survey.status.replicas) {
+    if (replica.endpoint != member.endpoint() || replica.refusal.empty()) continue;
+    const Problem refusal = Problem::FromLine(Escaped(replica.refusal), "see its log");
+    return {cause + ": " + refusal.cause, refusal.remedy};
+  }
+  const std::string if_lost =
+      LacksQuorum(survey) ? "\"Permanent loss of quorum\" in docs/replicas.md" : "'bramah members replace'";
+  return {cause, "check its process and its log, or see " + if_lost};
+}
+
 }  // namespace
 
 std::vector<CellProblem> StatusProblems(const CellSurvey& survey, std::chrono::system_clock::time_point now) {
   std::vector<CellProblem> problems = survey.problems;
-  const std::string if_lost =
-      LacksQuorum(survey) ? "\"Permanent loss of quorum\" in docs/replicas.md" : "'bramah members replace'";
-  for (const v1::Member& member : survey.silent) {
-    problems.push_back({"unreachable",
-                        {"replica " + std::to_string(member.id()) + " is unreachable at " + Escaped(member.endpoint()),
-                         "check its process and its log, or see " + if_lost}});
-  }
+  for (const v1::Member& member : survey.silent) problems.push_back({"unreachable", WhyUnreachable(survey, member)});
   for (const net_real::ReplicaStatus& replica : survey.status.replicas) {
     if (!replica.unresolved.empty()) problems.push_back({"unknown_host", Problem::FromLine(replica.unresolved)});
     if (const uint64_t index = replica.reply.conflict_index(); index != 0) {
