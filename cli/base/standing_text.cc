@@ -25,20 +25,20 @@ std::optional<StandingText> DescribeStanding(const v1::StatusReply& status) {
           {"has an empty directory and is checking whether its cell already exists", "wait, and start the other members"}};
     case v1::STANDING_NEVER_FOUND:
       return StandingText{"never_found",
-                          {"has an empty directory, and --never-found prevents it from founding a cell",
+                          {"has an empty directory, and --never-found prevents it from bootstrapping a cell",
                            "omit the option for a new cell; otherwise check its --dir, or see 'bramah members replace'"}};
     case v1::STANDING_CLAIMED:
       return StandingText{"claimed",
-                          {"has an empty directory and will not found a cell, because its cell already exists",
+                          {"has an empty directory and will not bootstrap a cell, because its cell already exists",
                            "check its --dir, or see 'bramah members add' and 'bramah members replace'"}};
     case v1::STANDING_OTHER_FOUNDERS:
       return StandingText{"other_founders",
-                          {"will not found a cell, because another replica has different --members or --operators",
+                          {"will not bootstrap a cell, because another replica has different --members or --operators",
                            "give all replicas the same values"}};
     case v1::STANDING_AWAITS_FOUNDERS:
       return StandingText{
           "awaits_founders",
-          {"has an empty directory, and founds no cell without replica " + absl::StrJoin(status.awaited_founders(), " and "),
+          {"has an empty directory, and bootstraps no cell without replica " + absl::StrJoin(status.awaited_founders(), " and "),
            "start all members; if the cell has lost most directories, restore it"}};
     default: return StandingText{"not_a_member", {"is not a member of any cell", "see its log"}};
   }

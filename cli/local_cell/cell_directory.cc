@@ -250,7 +250,7 @@ std::optional<Failure> CellDirectory::FindLost(size_t id) const {
   }
   return Failure{net_real::kExitDirectory, "lost_replica",
                  cause + "no identity in " + ReplicaPath(id) + ", and an empty replica would lack this one's votes and log",
-                 "restore its directory and restart the cell"};
+                 "put its own directory back, never an older copy, and restart the cell"};
 }
 
 }  // namespace bramah::cli

@@ -89,8 +89,9 @@ void AddElectVerb(CLI::App& app, Context& context) {
   AddLockOptions(*verb, 0, wish);
   AddTokenOption(*verb, &wish->token);
   verb->footer(
-      "The winner prints 'elected V generation N' and holds the lock until it receives a signal or CMD exits. The other\n"
-      "candidates print 'primary V' whenever the primary changes, and wait indefinitely unless --timeout is given.\n"
+      "The winner prints 'elected V generation N' and holds the lock until CMD exits, or without CMD until it receives\n"
+      "a signal. The other candidates print 'primary V' whenever the primary changes, and wait indefinitely unless\n"
+      "--timeout is given.\n"
       "Exit 76: the lock may have been lost, so this process is no longer the primary.");
   verb->callback([wish, value, &context] {
     context.run = [wish, value, &context] { return EndAsAsked(RunElect(context, *wish, *value)); };

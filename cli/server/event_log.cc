@@ -62,8 +62,8 @@ std::string StandingOf(const CoreEvent& event) {
     case v1::STANDING_REMOVED:
       return "this replica was removed from the cell and neither votes nor serves; stop it, and remove its directory";
     case v1::STANDING_NEVER_FOUND:
-      return "the directory is empty and --never-found is set, so this replica will not found a cell; omit the option for a new "
-             "cell, or if a disk was lost, see 'bramah members replace'";
+      return "the directory is empty and --never-found is set, so this replica will not bootstrap a cell; omit the option for "
+             "a new cell, or if a disk was lost, see 'bramah members replace'";
     case v1::STANDING_CLAIMED:
       return other +
              " belongs to an existing cell, so this empty replica will not found one; unless that cell accepts it, see 'bramah "

@@ -44,7 +44,7 @@ void AddState(const ReplicaMetrics& own, MetricList& list) {
   list.Gauge("bramah_applied_index", "Highest log index applied").Value(status.applied_index());
   list.Gauge("bramah_nodes", "Number of files and directories in the cell").Value(status.nodes());
   list.Gauge("bramah_sessions", "Number of sessions in the cell").Value(status.sessions());
-  list.Counter("bramah_overload_seconds_total", "Time in which clients have waited for this master; restarts with each master")
+  list.Counter("bramah_overload_seconds_total", "Time in which clients have waited for this replica since it became master")
       .Value(static_cast<double>(CounterOf(status, "overload_ms")) / 1'000);
   list.Gauge("bramah_locks_held", "Number of nodes whose lock is held").Value(own.locks);
   list.Gauge("bramah_lock_delays", "Number of lock-delays in effect after the loss of a holder").Value(own.lock_delays);
@@ -94,7 +94,7 @@ void AddConnections(const ReplicaMetrics& own, MetricList& list) {
                                     .end = system_clock::from_time_t(status.tls().end_s())};
   list.Gauge("bramah_certificate_due_timestamp_seconds", "When this replica's certificate chain is due for renewal, in Unix time")
       .Value(static_cast<double>(system_clock::to_time_t(validity.NoticeAt(net_real::kRenewalNotice))));
-  list.Gauge("bramah_certificate_files_rejected", "1 if new certificate files are not fully in use, or revoke this replica")
+  list.Gauge("bramah_certificate_files_rejected", "1 if a new certificate file was rejected, or this replica is revoked")
       .Value(uint64_t{!status.tls().problem().empty()});
 }
 
@@ -105,7 +105,7 @@ void AddZooKeeper(const v1::ZooKeeperState& state, MetricList& list) {
   list.Counter("bramah_zookeeper_requests_total", "Requests received on this replica's ZooKeeper port").Value(state.requests());
   list.Gauge("bramah_zookeeper_watches", "Watches of all ZooKeeper clients; 0 except on the master").Value(state.watches());
   list.Counter("bramah_zookeeper_dropped_total",
-               "ZooKeeper clients that this replica as master disconnected for a limit or a fault")
+               "ZooKeeper clients that this replica as master has disconnected; its log gives the reasons")
       .Value(state.dropped());
 }
 

@@ -231,17 +231,17 @@ void AddServerVerb(CLI::App& app, Context& context) {
           "A principal that no ACL restricts; only to let a locked-out operator back in")
       ->type_name("PRINCIPAL");
   verb->add_flag("--never-found", options->never_found,
-                 "Never found a cell, even on an empty directory; set it on every replica once the cell exists");
+                 "Never bootstrap a cell, even on an empty directory; set it on every replica once the cell exists");
   verb->add_option_function<std::string>(
           "--found-with", [options](const std::string& whom) { options->found_with_all = whom == "all"; },
-          "Members that must be empty to found a cell; with 'all', one surviving directory prevents a second cell")
+          "Members that must be empty to bootstrap a cell; with 'all', one surviving directory prevents a second cell")
       ->check(CLI::IsMember({"majority", "all"}))
       ->default_str("majority");
   verb->add_flag("--rejoin", options->rejoins,
                  "After losing its place in the cell, wait as a spare with a new id; --id only selects the endpoint")
       ->excludes("--join");
   AddDuration(*verb, "--founding-wait", &options->founding_wait,
-              "How long an empty replica listens for an existing cell before it founds one", /*may_be_zero=*/true);
+              "How long an empty replica listens for an existing cell before it bootstraps one", /*may_be_zero=*/true);
   verb->add_option("--listen", options->listen, "Listen address (default: this member's endpoint)")->type_name("HOST:PORT");
   verb->add_flag("--plaintext", options->plaintext, "Allow unencrypted endpoints on non-loopback addresses");
   verb->add_option("--zookeeper", options->zookeeper, "Also listen here for ZooKeeper clients")->type_name("HOST:PORT");

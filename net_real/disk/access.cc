@@ -19,7 +19,9 @@ Failure AccessDenied(const std::string& directory, const std::string& file) {
     failure.remedy = "give its owner access with 'chmod -R u+rwX' on " + directory;
   } else {
     absl::StrAppend(&failure.cause, ", because it belongs to user ", info.st_uid, " and this process runs as user ", geteuid());
-    failure.remedy = absl::StrCat("run this as its owner, or use 'chown -R ", geteuid(), "' on ", directory);
+    // Files of root are usually left by one run with sudo, and a replica should not go on as root.
+    const char* const other_way = info.st_uid == 0 ? "" : "run this as its owner, or ";
+    failure.remedy = absl::StrCat(other_way, "use 'chown -R ", geteuid(), "' on ", directory);
   }
   return failure;
 }

@@ -279,7 +279,7 @@ TEST(ParsePlanTest, NamesWhatIsWrong) {
        "fault[0].drill: applies only to a STRANGER at the address of one replica"},
       {"fault { kind: CUT from: 'r1' to: 'r2' answer: UNKNOWN_NAME }", "fault[0].answer: applies only to RESOLVER"},
       {"fault { kind: STRANGER process: \"r1\" }",
-       "fault[0].process: CUT, DROP, SLOW_LINK, HOLD, STRANGER and IMPOSTOR name links, not processes"},
+       "fault[0].process: CUT, DROP, SLOW_LINK, HOLD, RESOLVER, STRANGER and IMPOSTOR name links, not processes"},
       {"fault { kind: IMPOSTOR from: \"r1\" to: \"r2\" }",
        "fault[0].kind: an IMPOSTOR requires a plan with certificates; otherwise it would be accepted"},
       {"fault { kind: IMPOSTOR from: \"r1\" to: \"r*\" }", "fault[0].to: an IMPOSTOR must impersonate exactly one other process"},

@@ -78,7 +78,7 @@ class Life(Case):
         cell = here.status()["cell_id"]
         here.must("kubectl scale statefulset/demo --replicas=2 && kubectl wait --for=delete pod/demo-3 --timeout=120s")
         here.lose_volumes(1, 2)
-        waiting = {f"replica {pod} has an empty directory, and founds no cell without replica 3" for pod in (1, 2)}
+        waiting = {f"replica {pod} has an empty directory, and bootstraps no cell without replica 3" for pod in (1, 2)}
         here.until("two empty replicas have met", lambda: waiting <= set(here.problems()))
         self.assertEqual([each["term"] for each in here.status()["replicas"] if each["reachable"]], [0, 0])
         here.must("kubectl scale statefulset/demo --replicas=3")

@@ -257,7 +257,7 @@ void PrintReport(const ordered_json& report, bool with_groups, bool with_details
     absl::PrintF("%s", ShortSummary(report));
     return;
   }
-  absl::PrintF("%s: %d seeds, %d events, %.0f simulated seconds", TextAt(report, "verdict"), number("seeds_run"),
+  absl::PrintF("%s: %s, %d events, %.0f simulated seconds", TextAt(report, "verdict"), CountWithNoun(number("seeds_run"), "seed"),
                number("events"), report["simulated_seconds"].get<double>());
   if (report.contains("wall_seconds")) {
     absl::PrintF(" in %.1f s (%.0f simulated seconds per second, %.0f events per second)", report["wall_seconds"].get<double>(),

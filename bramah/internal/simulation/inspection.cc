@@ -210,7 +210,7 @@ void AddInspectFlags(CLI::App& verb, InspectArgs& args, const std::vector<CLI::O
   };
   const std::vector<CLI::Option*> own = {
       verb.add_option_function<std::string>("--until", set_until,
-                                            "Stop after this step, numbered as on the page, or at this time")
+                                            "Stop after this step, numbered as in the HTML report, or at this time")
           ->type_name("STEP|TIME"),
       verb.add_option_function<std::string>("--state", set_state,
                                             "Print the state of these, of master or of all, instead of a timeline")

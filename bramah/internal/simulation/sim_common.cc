@@ -39,7 +39,7 @@ std::string ReplayLineWith(const SimArgs& args, const std::string& file, const s
 void AddPlanFlags(CLI::App& verb, SimArgs& args, const std::function<void()>& after_set) {
   const size_t others = OwnOptions(verb).size();
   verb.add_option("--replicas", args.options.replicas,
-                  "Number of founders; spares are added (default: 1 to 5, chosen by the seed)")
+                  "Number of initial members; spares are added (default: 1 to 5, chosen by the seed)")
       ->check(CLI::Range(1, kGeneratedFoundersMax))
       ->type_name("N");
   verb.add_option("--clients", args.options.clients, "Number of clients (default: 1 to 20, chosen by the seed)")

@@ -147,7 +147,7 @@ class LineWriter {
 std::optional<Failure> CheckReplayArgs(const Context& context, const ReplayArgs& args, const v1::Plan& plan) {
   const TimelineFilter& filter = args.filter;
   if (args.html.empty() && (args.around_given || args.hang_after_given)) {
-    return UsageFailure(std::string(args.around_given ? "--around" : "--hang-after") + " applies only to a page",
+    return UsageFailure(std::string(args.around_given ? "--around" : "--hang-after") + " applies only to an HTML report",
                         "add --html FILE");
   }
   const std::array<std::string, 3> outputs = {args.html, args.trace, args.history};
@@ -244,7 +244,7 @@ void AddSimReplayVerb(CLI::App& sim, Context& context, const SimArgs& defaults) 
   CLI::App* verb = AddSubjectVerb(sim, "replay", "Run one seed or plan, and print its timeline or write its page", args->sim);
   AddCheckerFlags(*verb, args->sim);
   verb->add_option("--html", args->html, "Write the run as a self-contained web page instead of a timeline")->type_name("FILE");
-  AddDuration(*verb, "--around", &args->around, "Open the page at this simulated time, and record the steps around it in detail",
+  AddDuration(*verb, "--around", &args->around, "Open the HTML report at this simulated time, with the nearby steps in detail",
               /*may_be_zero=*/true)
       ->default_str("");
   AddHangFlag(*verb, args->sim);
@@ -255,10 +255,10 @@ void AddSimReplayVerb(CLI::App& sim, Context& context, const SimArgs& defaults) 
       ->type_name("NAME");
   verb->add_option("--path", args->filter.path, "Print only lines about this path and its descendants, with calls")
       ->type_name("PATH");
-  verb->add_option("--trace", args->trace, "Write every event as a JSON line")->type_name("FILE");
+  verb->add_option("--trace", args->trace, "Write every step as a JSON line")->type_name("FILE");
   verb->add_option("--history", args->history, "Write the calls in Jepsen's EDN form, for Knossos")->type_name("FILE");
   AddInspectFlags(*verb, args->inspect, {verb->get_option("--html"), verb->get_option("--trace"), verb->get_option("--history")});
-  verb->add_flag("--paranoid", args->sim.run.paranoid, "Run full checks at role changes, crashes and every 64th event");
+  verb->add_flag("--paranoid", args->sim.run.paranoid, "Run full checks at role changes, crashes and every 64th step");
   verb->callback([verb, args, &context] {
     args->around_given = verb->count("--around") > 0;
     args->hang_after_given = verb->count("--hang-after") > 0;

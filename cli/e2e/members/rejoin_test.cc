@@ -160,8 +160,8 @@ TEST_F(RejoiningTest, TwoEmptyReplicasWaitForTheThirdWhichThenClaimsThem) {
   Kill(3);
   for (const int pod : {1, 2}) Wipe(pod);
   for (const int pod : {1, 2}) StartPod(pod);
-  EXPECT_TRUE(Reports("replica 1 has an empty directory, and founds no cell without replica 3;"));
-  EXPECT_TRUE(Reports("replica 2 has an empty directory, and founds no cell without replica 3;"));
+  EXPECT_TRUE(Reports("replica 1 has an empty directory, and bootstraps no cell without replica 3;"));
+  EXPECT_TRUE(Reports("replica 2 has an empty directory, and bootstraps no cell without replica 3;"));
   StartPod(3);
   EXPECT_TRUE(Reports("replica 1 has no place in its cell"));
 }

@@ -202,7 +202,7 @@ void AddSimExploreVerb(CLI::App& sim, Context& context) {
   steps->type_name("STEP,...");
   for (CLI::Option* const option : of_search) steps->excludes(option);
   AddSetFlag(verb, args->overrides);
-  verb.add_option("--html", args->html, "Write the result as a page")->type_name("FILE");
+  verb.add_option("--html", args->html, "Write the result as an HTML report")->type_name("FILE");
   verb.callback([args, &context] { context.run = [args, &context] { return RunExplore(context, *args); }; });
 }
 

@@ -233,7 +233,8 @@ void CheckFault(const v1::Plan& plan, int i, const SlewLimits& slews, Complaints
   const bool ends = !fault.from().empty() || (!fault.to().empty() && fault.kind() != v1::Fault::WRONG_MEMBERS);
   bad.Need(link || !ends, at(".from"), "only CUT, DROP, SLOW_LINK, HOLD, RESOLVER, STRANGER and IMPOSTOR have links");
   const bool processes = !fault.process().empty();
-  bad.Need(!link || !processes, at(".process"), "CUT, DROP, SLOW_LINK, HOLD, STRANGER and IMPOSTOR name links, not processes");
+  bad.Need(!link || !processes, at(".process"),
+           "CUT, DROP, SLOW_LINK, HOLD, RESOLVER, STRANGER and IMPOSTOR name links, not processes");
   const bool single = fault.to_size() == 1 && fault.to(0)[1] != '*';
   bad.Need(!impostor || single, at(".to"), "an IMPOSTOR must impersonate exactly one other process");
   bad.Need(!impostor || plan.certificates(), at(".kind"), "an IMPOSTOR requires a plan with certificates; otherwise it would be accepted");
