@@ -54,6 +54,7 @@ struct Server::State {
     Time ChargeRequest(const std::string& principal, Time arrived) override;
     void ChargeResponse(const std::string& principal, size_t bytes) override;
     bool HasRoom(SessionId session, uint64_t bytes) const override;
+    bool WaitsForDisk() const override;
     uint64_t RoomToGrow(bool for_lock) const override { return s_.master.RoomToGrow(s_.storage.budget(), s_.cell, for_lock); }
     void BeginWrite(SessionId session, uint64_t bytes) override;
     void EndWrite(SessionId session, uint64_t bytes) override;

@@ -88,8 +88,10 @@ void Server::State::ZkReplica::ChargeResponse(const std::string& principal, size
 }
 
 bool Server::State::ZkReplica::HasRoom(SessionId session, uint64_t bytes) const {
-  return s_.master.writes().HasRoom(session, bytes) && !s_.master.writes().ExternalWaitsForDisk();
+  return s_.master.writes().HasRoom(session, bytes);
 }
+
+bool Server::State::ZkReplica::WaitsForDisk() const { return s_.master.writes().ExternalWaitsForDisk(); }
 
 void Server::State::ZkReplica::BeginWrite(SessionId session, uint64_t bytes) { s_.master.writes().BeginExternal(session, bytes); }
 

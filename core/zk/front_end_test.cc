@@ -334,6 +334,18 @@ TEST_F(FrontEndTest, TheRateOfAPrincipalDelaysItsRequestsForASecondAtMostAndNoPi
   EXPECT_EQ(cell_.unread(eager.conn), 30 * each);
 }
 
+// [ST-20]
+TEST_F(FrontEndTest, ASessionExpiresWhileWritesWaitForTheDisk) {
+  const Client dead = Open();
+  const Client writer = Open(HandshakeFrame(0, "", 40'000));
+  ASSERT_EQ(Ask(dead, Create("/lock", /*ephemeral*/ 1)), "0");
+  cell_.disk_lags = true;
+  EXPECT_EQ(Ask(writer, Create("/a")), "");
+  cell_.Pass(10 * kSecond);
+  EXPECT_FALSE(Exists("/lock"));
+  EXPECT_FALSE(Exists("/a"));
+}
+
 TEST_F(FrontEndTest, WritesBeyondTheBudgetWaitInTheirOrder) {
   const Client first = Open();
   const Client second = Open();

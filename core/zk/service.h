@@ -151,6 +151,8 @@ class Service {
   bool AwaitRate(const Context& ctx, Connection& connection, std::string_view frame);
   void RespondToSasl(const Context& ctx, Connection& connection, int32_t xid);
   // `share`: whose part of the write budget it takes; none: that of handshakes and the service itself.
+  bool HasBudget(const Context& ctx, SessionId share, uint64_t bytes) const;
+  // The same, and no disk holds writes back.
   bool MayPropose(const Context& ctx, SessionId share, uint64_t bytes) const;
   bool AwaitRoom(const Context& ctx, Connection& connection, uint64_t bytes);
   // Whether this replica is known to have been the master since the next request arrived [D-03].

@@ -144,8 +144,12 @@ void Service::RespondToSasl(const Context& ctx, Connection& connection, int32_t 
   Close(connection);
 }
 
-bool Service::MayPropose(const Context& ctx, SessionId share, uint64_t bytes) const {
+bool Service::HasBudget(const Context& ctx, SessionId share, uint64_t bytes) const {
   return started_ && untold_.empty() && ctx.replica.MayPropose() && ctx.replica.HasRoom(share, bytes);
+}
+
+bool Service::MayPropose(const Context& ctx, SessionId share, uint64_t bytes) const {
+  return HasBudget(ctx, share, bytes) && !ctx.replica.WaitsForDisk();
 }
 
 // A connection with writes in flight is woken by its next response.

@@ -156,7 +156,8 @@ void Service::OnOutage(const Context& ctx) {
 // The connection is closed first, so that no later request is answered as if it had extended the session.
 void Service::ExpireSessions(const Context& ctx) {
   awake_at_ = ctx.now;
-  while (deadlines_.next() <= ctx.now && MayPropose(ctx, SessionId(), 1)) {
+  // The end of a session gives its ephemeral znodes up, so it does not wait for a disk [ST-20].
+  while (deadlines_.next() <= ctx.now && HasBudget(ctx, SessionId(), 1)) {
     const SessionId session = deadlines_.TakeLapsed(ctx.now, ctx.replica.overload());
     if (!session) continue;
     Disconnect(session);
