@@ -17,9 +17,7 @@ namespace bramah::sim {
 namespace {
 
 constexpr std::string_view kWithoutWay = "a client that waits has no healthy way to the leader";
-
-// On a small volume, the master lets only a few larger commands go to its log at a time, in the order of their arrival [ST-20].
-constexpr size_t kLightCommandBytes = 256;
+constexpr std::string_view kCommitsNothing = "a call waits while the leader commits nothing, which is checked separately";
 
 // A leader whose own disk has not been sound since that time may keep writes waiting until it steps down.
 Duration StepDownTime(const World& world, const Health& health, ProcessId leader, Time since) {
@@ -31,36 +29,18 @@ Duration StepDownTime(const World& world, const Health& health, ProcessId leader
 void CallChecker::Called(ProcessId client, const Call& made, std::string_view path) {
   const v1::Command& command = *made.command;
   ++Of(client).open;
-  ++Of(client).made;
   if (command.kind() == v1::ACQUIRE && !command.try_only()) return;
   constexpr size_t kAroundCommand = 2 << 10;  // in a frame
   const uint32_t frame = world_.plan().knobs().frame_bytes_max();
   const bool oversized = frame != 0 && command.ByteSizeLong() + kAroundCommand > frame;
-  const bool queues = world_.plan().disk().volume_bytes() != 0 && command.ByteSizeLong() > kLightCommandBytes;
-  Of(client).calls.push_back({made.call, command.kind(), std::string(path), oversized, queues});
+  Of(client).calls.push_back({made.call, command.kind(), std::string(path), oversized});
 }
 
 void CallChecker::Answered(ProcessId client, CallId call) {
   --Of(client).open;
   std::deque<Unanswered>& calls = Of(client).calls;
   const auto found = std::find_if(calls.begin(), calls.end(), [call](const Unanswered& each) { return each.id == call; });
-  if (found == calls.end()) return;
-  if (found->queues) AdvanceQueue();
-  calls.erase(found);
-}
-
-void CallChecker::AdvanceQueue() {
-  for (Client& client : clients_) {
-    if (client.wait.queued_ahead == 0) continue;
-    --client.wait.queued_ahead;
-    client.wait.queue_moved_at = world_.now();
-  }
-}
-
-int64_t CallChecker::CountQueued() const {
-  int64_t queued = 0;
-  for (const Client& client : clients_) queued += std::ranges::count(client.calls, true, &Unanswered::queues);
-  return queued;
+  if (found != calls.end()) calls.erase(found);
 }
 
 void CallChecker::Delivered(ProcessId from, ProcessId client, const Message& message) {
@@ -71,19 +51,24 @@ void CallChecker::Delivered(ProcessId from, ProcessId client, const Message& mes
   const bool page = reply != nullptr && (receiver.calls.empty() ||
                                          (reply->outcome().more() && ThroughHandle(receiver.calls.front().kind) == v1::READ_DIR));
   const bool full = farewell != nullptr && farewell->code() == v1::LIMIT_REACHED && LeaderOf(world_) == from;
-  Wait& wait = receiver.wait;
-  if (page || full) wait = Wait();
+  if (page || full) receiver.wait = Wait();
   if (reply == nullptr) return;
-  if (reply->outcome().seq() != 0) ++wait.overtaken;
-  // A proxy relays the requests of a client in order. Each earlier one may be queued once, even if its call has ended.
-  if (!world_.IsReplica(from) && wait.ahead.size() < wait.ahead_max && wait.ahead.insert(reply->id()).second)
-    wait.moved_at = world_.now();
+  const auto request = receiver.sent.extract(reply->id());
+  for (Client& each : clients_) {
+    if (request.empty() || request.mapped() > each.wait.since) continue;
+    each.wait.moved_at = world_.now();
+    each.wait.stalled = 0;
+  }
 }
 
 // A Ping has half of the stall time for its answer. On a slower link the client gives up live connections, and its request
 // waits anew for the rate limiter, for up to a second.
 void CallChecker::Stepped(ProcessId client, const Effects& effects) {
   for (const Effects::Ref ref : effects.ops()) {
+    if (ref.op == Effects::Op::kSend) {
+      const Message message{effects.send(ref).kind, effects.send(ref).body};
+      if (const auto* const request = message.As<v1::Request>()) Of(client).sent.try_emplace(request->id(), world_.now());
+    }
     const bool gives_up = ref.op == Effects::Op::kClose && effects.close(ref).why == CloseReason::kStalled;
     if (!gives_up || LimitsOf(world_.plan()).request_rate == 0) continue;
     const std::optional<ProcessId> leader = LeaderOf(world_);
@@ -114,7 +99,12 @@ void CallChecker::Look(CheckerIndex checker, Duration opening_wait, Duration zoo
     term_ = term;
     for (Client& client : clients_) client.wait = client.zookeeper = Wait();
   }
-  for (ProcessId client = world_.replicas(); leader.has_value() && client < world_.processes(); ++client) {
+  if (!leader.has_value()) return;
+  const replica::ServerView& view = *ServerAt(world_, *leader);
+  stalled_ = view.commit == commit_ && view.commit < view.log->last() ? world_.now() - looked_at_ : 0;
+  commit_ = view.commit;
+  looked_at_ = world_.now();
+  for (ProcessId client = world_.replicas(); client < world_.processes(); ++client) {
     JudgeGrants(checker, client);
     Judge(checker, client, *leader, opening_wait);
     JudgeZooKeeper(checker, client, *leader, zookeeper_opening_wait);
@@ -174,8 +164,11 @@ void CallChecker::JudgeZooKeeper(CheckerIndex checker, ProcessId client, Process
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
   const Duration allowed = ZooKeeperConnectTime(world_, client) + StepDownTime(world_, health_, leader, wait.since) + wait.log +
                            wait.lease + wait.opening;
+  wait.stalled += stalled_;
+  const Duration overdue = world_.now() - wait.since - allowed;
+  if (overdue > 0 && overdue <= wait.stalled) return reporter_->NotJudged(checker, kCommitsNothing);
   reporter_->Judged(checker);
-  if (world_.now() - wait.since <= allowed) return;
+  if (overdue <= 0) return;
   wait = Wait();
   reporter_->Report(kCheckers[checker.value].id, world_.now(),
                     absl::StrCat("the ZooKeeper client ", world_.NameOf(client), " can reach the leader ", world_.NameOf(leader),
@@ -202,7 +195,7 @@ std::optional<CallChecker::Unanswered> CallChecker::OldestOf(ProcessId client) {
   const client::ClientView* const view = ClientAt(world_, client);
   if (view == nullptr) return std::nullopt;
   for (const client::CallView& call : view->ListCalls()) {
-    if (call.stage == client::CallView::kIssued) return Unanswered{CallId(UINT64_MAX), call.command->kind(), "", false, false};
+    if (call.stage == client::CallView::kIssued) return Unanswered{CallId(UINT64_MAX), call.command->kind(), "", false};
   }
   return std::nullopt;
 }
@@ -226,11 +219,7 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
   const v1::Plan& plan = world_.plan();
   Wait& wait = Of(client).wait;
   const std::optional<Unanswered> oldest = OldestOf(client);
-  const Wait anew{.call = oldest.has_value() ? oldest->id : CallId(),
-                  .since = world_.now(),
-                  .others = Of(client).open - 1,
-                  .ahead_max = Of(client).made,
-                  .queued_ahead = oldest.has_value() && oldest->queues ? CountQueued() - 1 : 0};
+  const Wait anew{.call = oldest.has_value() ? oldest->id : CallId(), .since = world_.now(), .moved_at = world_.now()};
   if (!oldest.has_value() || oldest->id != wait.call) {
     wait = anew;
     return;
@@ -246,19 +235,18 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
   wait.find = std::max(wait.find, FindMasterTime(world_, client) + StepDownTime(world_, health_, leader, wait.since));
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
   const Duration log = (wait.passes + (wait.lease > 0 ? 1 : 0)) * wait.log + BytesTime(plan);  // a lapse is an entry, too
-  const Duration overdue = world_.now() - wait.since - (wait.find + log + wait.lease + wait.opening);
+  wait.stalled += stalled_;
+  Duration overdue = world_.now() - wait.since - (wait.find + log + wait.lease + wait.opening);
   if (overdue <= 0) return reporter_->Judged(checker);
-  // The client repeats its writes together, and only the one that it has issued first is sure of a place [D-65].
-  const bool scarce = LimitsOf(plan).requests_inflight_max != 0 && Is(oldest->kind, Fact::kReplicated);
-  if (scarce && overdue <= std::min(wait.overtaken, wait.others) * RepeatTime(world_, client))
-    return reporter_->NotJudged(checker, "the call waits behind other writes of its client, which the master answers");
-  if (overdue <= wait.moved_at - wait.since)
-    return reporter_->NotJudged(checker, "the call waits at a proxy behind other requests of its client, which are answered");
-  if (overdue <= wait.queue_moved_at - wait.since)
-    return reporter_->NotJudged(checker, "a large write waits for a small volume behind earlier ones, which are answered");
-  if (overdue <= wait.places_lost * kSecond)
-    return reporter_->NotJudged(checker, "a slow link makes the client reconnect while its call waits for the rate limit");
-  if (overdue <= MovedNameTime(world_, client)) return reporter_->NotJudged(checker, kDialsFormerAddress);
+  const std::pair<Duration, std::string_view> allowances[] = {
+      {wait.moved_at - wait.since, "a call waits behind older requests, which are answered"},
+      {wait.stalled, kCommitsNothing},
+      {wait.places_lost * kSecond, "a slow link makes the client reconnect while its call waits for the rate limit"},
+      {MovedNameTime(world_, client), kDialsFormerAddress}};
+  for (const auto& [time, reason] : allowances) {
+    overdue -= time;
+    if (overdue <= 0) return reporter_->NotJudged(checker, reason);
+  }
   reporter_->Judged(checker);
   const Wait late = std::exchange(wait, Wait());
   reporter_->Report(

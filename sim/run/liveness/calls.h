@@ -1,16 +1,17 @@
 // CallChecker: a leader with a healthy majority answers the clients that can reach it, with or without faults elsewhere.
 //
 // Calls may wait for earlier ones of their client, so each has a deadline from when it is the oldest. That is the time to find
-// the master, and more only for what the call was seen to wait for: a lease, the opening of a restored cell, a full log,
-// earlier writes of its client for which the master had no place, or earlier large writes on a small volume. The library's own
-// calls have the same deadline.
+// the master, and more only for what the call was seen to wait for: a lease, the opening of a restored cell, or a full log. The
+// library's own calls have the same deadline. Two rules cover all queues, wherever they are:
+// - The deadline begins anew whenever an older request, of any client, is answered. There are only finitely many of those.
+// - It pauses while the leader has entries and commits none of them. MajorityChecker decides how long that may last.
 #ifndef BRAMAH_SIM_RUN_LIVENESS_CALLS_H_
 #define BRAMAH_SIM_RUN_LIVENESS_CALLS_H_
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -33,7 +34,7 @@ class CallChecker {
   void Answered(ProcessId client, CallId call);
   // Each page of a listing has its own deadline. The refusal of a full replica is a response, which cause.refusal judges.
   void Delivered(ProcessId from, ProcessId client, const Message& message);
-  // Counts the connections that the client gives up as silent, in a plan with a rate limit.
+  // Records the client's requests, and in a plan with a rate limit the connections that it gives up as silent.
   void Stepped(ProcessId client, const Effects& effects);
   void Crashed(ProcessId client) { Of(client) = {}; }
   // A command of the session was overtaken by other entries, and goes through the log again.
@@ -53,14 +54,9 @@ class CallChecker {
     Duration find = 0;
     Duration log = 0;    // for one pass through it
     int64_t passes = 1;
-    int64_t others = 0;     // So many other calls of the client were open when it began.
-    int64_t overtaken = 0;  // The master has answered so many of their writes since.
-    size_t ahead_max = 0;   // The client had made so many calls when it began.
-    std::set<uint64_t> ahead = {};  // A proxy has answered the requests with these ids since, which may have been queued first.
-    Time moved_at = 0;              // When the latest of them was answered.
-    int64_t places_lost = 0;        // So often a slow link has cost the call its place at the rate limiter.
-    int64_t queued_ahead = 0;       // So many large writes, of any client, may still be before it on a small volume.
-    Time queue_moved_at = 0;        // When the latest of those was answered.
+    Time moved_at = 0;        // When an older request was last answered.
+    Duration stalled = 0;     // For so long since then, the leader has committed nothing of its entries.
+    int64_t places_lost = 0;  // So often a slow link has cost the call its place at the rate limiter.
   };
 
   struct Unanswered {
@@ -68,21 +64,17 @@ class CallChecker {
     v1::CommandKind kind;
     std::string path;
     bool oversized;  // for the frames of the earliest release
-    bool queues;     // It is a large write, and the volumes are small.
   };
   struct Client {
     std::deque<Unanswered> calls;  // oldest first; without those that wait for a lock, which takes as long as its holder likes
     int64_t open = 0;              // The number of unanswered calls, including those that wait for a lock.
-    size_t made = 0;               // The number of all calls so far.
+    std::map<uint64_t, Time> sent;  // When each unanswered request was first sent, by its id.
     Wait wait;
     Wait zookeeper;  // for the next response on any connection
     std::pair<SessionId, Term> closing;  // by the master of that term
   };
 
   Client& Of(ProcessId client) { return clients_[client - world_.replicas()]; }
-  // A large write on a small volume has been answered.
-  void AdvanceQueue();
-  int64_t CountQueued() const;
   bool HasWay(ProcessId client, ProcessId leader, Time since) const;
   bool AreAllUpgraded(ProcessId leader, Time since) const;
   void JudgeGrants(CheckerIndex checker, ProcessId client);
@@ -95,6 +87,9 @@ class CallChecker {
   const Health& health_;
   Reporter* reporter_;
   Term term_;  // a new master renews all leases, and has to be found
+  Time looked_at_ = 0;
+  LogIndex commit_;       // The leader's commit index at that time.
+  Duration stalled_ = 0;  // The time between the latest two looks, if the leader has entries and has committed none in it.
   std::vector<Client> clients_;
 };
 

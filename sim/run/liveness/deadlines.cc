@@ -142,11 +142,6 @@ Duration ZooKeeperConnectTime(const World& world, ProcessId client) {
   return ZkTimeoutOf(plan) + tries * (ZkTimeoutOf(plan) + kZkRedialMax);
 }
 
-Duration RepeatTime(const World& world, ProcessId client) {
-  const Duration retry = MakeClientConfig(world.plan(), client - world.replicas() + 1).keepalive_retry;
-  return retry + (LimitsOf(world.plan()).request_rate > 0 ? kSecond : 0);
-}
-
 // The master may hold a KeepAlive of the client and extend the lease once more. cause.limit confirms each replica's bound.
 Duration LapseTime(const World& world) {
   Duration lease = std::max<Duration>(TimingOf(world.plan()).lease, world.plan().knobs().chosen_lease_ns());

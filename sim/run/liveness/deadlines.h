@@ -24,8 +24,6 @@ Duration FindMasterTime(const World& world, ProcessId client);
 Duration MovedNameTime(const World& world, ProcessId client);
 // Until the client's ZooKeeper client has a connection.
 Duration ZooKeeperConnectTime(const World& world, ProcessId client);
-// Until a client has repeated a request that the master has dropped, and the rate limit has let it pass.
-Duration RepeatTime(const World& world, ProcessId client);
 // Until a session whose client is silent has ended.
 Duration LapseTime(const World& world);
 // Until the log has carried so many entries more.

@@ -52,7 +52,6 @@ class LivenessTest : public testing::Test, public Observer {
   void Run(Time until, Hears hears, const std::string& more = "", uint32_t requests_inflight_max = 0) {
     plan_ = *ParsePlan(kLivenessCell + more);
     plan_.mutable_knobs()->set_requests_inflight_max(requests_inflight_max);
-    plan_.mutable_disk()->set_volume_bytes(volume_bytes_);
     hears_ = std::move(hears);
     for (uint32_t id = 1; id <= plan_.replicas(); ++id) configs_.push_back(MakeServerConfig(plan_, ReplicaId(id)));
     client_ = MakeClientConfig(plan_, 1);
@@ -99,7 +98,6 @@ class LivenessTest : public testing::Test, public Observer {
     if (calm_.has_value() && process < plan_.replicas() && !found_) found_ = calm_->Happened(at, effects.events());
   }
 
-  uint64_t volume_bytes_ = 0;
   v1::Plan plan_;
   Hears hears_;
   std::vector<replica::ServerConfig> configs_;
@@ -335,66 +333,40 @@ TEST_F(LivenessTest, ABacklogExcusesNoCallWhileTheMasterAnswersNoneOfIt) {
   EXPECT_NE(overdue.find("call OPEN /a is not answered"), std::string::npos) << overdue;
 }
 
-// The client's call is never answered, while a proxy answers other requests.
-class CallAtProxyTest : public LivenessTest {
+// The client's call is never answered, while other requests are.
+class QueuedCallTest : public LivenessTest {
  protected:
-  // The client has made three calls: it has opened its session, and asked to open two files.
-  CallAtProxyTest() { Run(0, NoRequests, R"(operation { kind: SET client: "c1" at_ns: 1000000000 path: "/b" })"); }
+  // The requests 101 to 103 are older than the call.
+  QueuedCallTest() {
+    Run(0, NoRequests);
+    for (const uint64_t id : {101, 102, 103}) Send(id);
+  }
 
-  // Returns after how many of the responses to `ids` the call is reported. They come at 3/4 of its allowed wait.
+  void Send(uint64_t id) {
+    Effects effects;
+    effects.Send<v1::Request>(ConnId(1)).set_id(id);
+    calls_->Stepped(/*client=*/3, effects);
+  }
+
+  // Returns after how many of the responses to `ids` the call is reported. They come at 3/4 of its allowed wait, and each request
+  // is sent, or sent again, just before its response.
   size_t ResponsesUntilReport(const std::vector<uint64_t>& ids) {
     Time at = 2 * kSecond;
     size_t responses = 0;
     while (WatchUntil(at).empty() && responses < ids.size()) {
       v1::Reply reply;
       reply.set_id(ids[responses++]);
-      calls_->Delivered(/*from=*/3, /*client=*/3, {MessageKind::kReply, &reply});
+      Send(reply.id());
+      calls_->Delivered(/*from=*/0, /*client=*/3, {MessageKind::kReply, &reply});
       at += FindMasterTime(*world_, 3) * 3 / 4;
     }
     return responses;
   }
 };
 
-TEST_F(CallAtProxyTest, MayWaitBehindAsManyRequestsAsItsClientHadMade) {
-  EXPECT_EQ(ResponsesUntilReport({1, 2, 3, 4, 5, 6}), 4U);
-}
+TEST_F(QueuedCallTest, MayWaitOnlyBehindOlderRequests) { EXPECT_EQ(ResponsesUntilReport({101, 102, 103, 104, 105, 106}), 4U); }
 
-TEST_F(CallAtProxyTest, MayNotWaitBehindASecondCopyOfARequest) { EXPECT_EQ(ResponsesUntilReport({1, 1, 1, 1}), 2U); }
-
-// The client's oldest call is never answered, while its later large writes are.
-class QueuedWriteTest : public LivenessTest {
- protected:
-  // Returns how many writes are answered, each after 3/4 of the allowed wait, until the oldest call is reported. Two of them were
-  // open when it began.
-  int AnswersUntilReport(uint64_t volume_bytes, size_t bytes_of_oldest) {
-    volume_bytes_ = volume_bytes;
-    Run(2 * kSecond, NoRequests);
-    calls_->Crashed(3);
-    Write(CallId(100), bytes_of_oldest);
-    for (const int id : {101, 102}) Write(CallId(id), 1'000);
-    int answers = 0;
-    while (WatchUntil(world_->now() + FindMasterTime(*world_, 3) * 3 / 4).empty() && answers < 6) {
-      Write(CallId(103 + answers), 1'000);
-      calls_->Answered(3, CallId(101 + answers++));
-    }
-    return answers;
-  }
-
-  void Write(CallId id, size_t bytes) {
-    v1::Command write;
-    write.set_kind(v1::SET_CONTENTS_AT);
-    write.set_contents(std::string(bytes, 'x'));
-    calls_->Called(3, {.call = id, .command = &write}, "/large");
-  }
-
-  static constexpr uint64_t kSmallVolume = 4 << 20;
-};
-
-TEST_F(QueuedWriteTest, MayWaitOnlyBehindThoseThatWereOpenWhenItBegan) { EXPECT_EQ(AnswersUntilReport(kSmallVolume, 1'000), 3); }
-
-TEST_F(QueuedWriteTest, MayNotWaitIfItIsLight) { EXPECT_EQ(AnswersUntilReport(kSmallVolume, 10), 1); }
-
-TEST_F(QueuedWriteTest, MayNotWaitOnAVolumeWithoutASize) { EXPECT_EQ(AnswersUntilReport(0, 1'000), 1); }
+TEST_F(QueuedCallTest, MayNotWaitBehindASecondCopyOfARequest) { EXPECT_EQ(ResponsesUntilReport({101, 101, 101, 101}), 2U); }
 
 // The client's call is never answered. Its Pings have 160 ms.
 class ReconnectingClientTest : public LivenessTest {
