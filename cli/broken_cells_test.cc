@@ -183,15 +183,23 @@ const BrokenCell kBrokenCells[] = {
        c.EmptyThird(v1::STANDING_OTHER_FOUNDERS);
        c.at["h:1"].status.clear_phase();
      },
-     "other_founders no replica serves as master: replica 3 will not found a cell, because another replica has different "
+     "other_founders no replica serves as master: replica 3 will not bootstrap a cell, because another replica has different "
      "--members or --operators",
      "(other_founders)", "different --members", "BramahReplicaNotReady"},
-    {"a certificate for a week is new",
+    {"certificates for a week are new",
+     [](FakeCell& c) {
+       for (auto& [endpoint, replica] : c.at) {
+         replica.status.mutable_tls()->set_begin_s(InDays(0));
+         replica.status.mutable_tls()->set_end_s(InDays(7));
+       }
+     },
+     "", "", "", ""},
+    {"only one certificate is for a week",
      [](FakeCell& c) {
        c.third().mutable_tls()->set_begin_s(InDays(0));
        c.third().mutable_tls()->set_end_s(InDays(7));
      },
-     "", "", "", ""},
+     "", "ends_soon", "", ""},
     {"a certificate for a week is in its last day",
      [](FakeCell& c) {
        c.third().mutable_tls()->set_begin_s(InDays(-6));

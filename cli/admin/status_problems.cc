@@ -21,7 +21,8 @@ void AddTlsProblems(const v1::StatusReply& reply, std::chrono::system_clock::tim
   const v1::TlsState& tls = reply.tls();
   if (now > ValidityOf(tls).NoticeAt(kExpiryNotice)) {
     problems.push_back({DaysLeft(tls.end_s(), now) < 0 ? "ended" : "ends_soon",
-                        {replica + ": its " + ExpiringPart(tls) + " " + EndText(tls.end_s(), now), "renew it"}});
+                        {replica + ": its " + ExpiringPart(tls) + " " + EndText(tls.end_s(), now),
+                         EndsWithOwnCa(tls) ? kRotateCa : "renew it"}});
   }
   if (tls.problem().empty()) return;
   const Problem unused = Problem::FromLine(tls.problem(), "see its log");

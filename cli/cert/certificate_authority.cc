@@ -47,11 +47,18 @@ bool Exists(const std::string& path) {
   return lstat(path.c_str(), &status) == 0 || errno != ENOENT;
 }
 
+// `mode` is as for access(2). Other errors than a missing permission are left to whoever uses the directory.
+std::optional<Failure> CheckAccess(const std::string& directory, int mode) {
+  if (faccessat(AT_FDCWD, directory.c_str(), mode, AT_EACCESS) == 0 || errno != EACCES) return std::nullopt;
+  return Failure{net_real::kExitDirectory, "bad_directory", "cannot use " + Escaped(directory) + ": Permission denied",
+                 "run this as the owner of that directory"};
+}
+
 std::optional<Failure> MakeDirectory(const std::string& path) {
   if (mkdir(path.c_str(), 0700) == 0) return std::nullopt;
   std::error_code ignored;
   const int error = errno == EEXIST ? ENOTDIR : errno;
-  if (std::filesystem::is_directory(path, ignored)) return std::nullopt;
+  if (std::filesystem::is_directory(path, ignored)) return CheckAccess(path, X_OK);
   return Failure{net_real::kExitIo, "cannot_write", "cannot create " + Escaped(path) + ": " + std::strerror(error),
                  "check the parent directory and its permissions"};
 }
@@ -160,6 +167,7 @@ CertificateAuthority::~CertificateAuthority() {
 
 std::optional<Failure> CertificateAuthority::Open(const std::string& directory) {
   directory_ = directory;
+  if (auto failure = CheckAccess(directory, R_OK | X_OK)) return failure;
   if (!Exists(File("ca.pem"))) {
     return Failure{net_real::kExitDirectory, "no_ca", Escaped(directory) + " contains no CA",
                    "specify a CA directory, or create one with 'bramah cert ca'"};

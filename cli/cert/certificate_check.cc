@@ -31,6 +31,12 @@ std::string ReplicasText(const std::set<uint32_t>& ids) {
   return text;
 }
 
+std::string HowToRenew(uint32_t id, const v1::TlsState& state) {
+  if (EndsWithOwnCa(state)) return kRotateCa;
+  if (HasExternalCa(state)) return "renew the one that the replica's log names";
+  return "renew it: bramah cert replica CA --id " + std::to_string(id) + " --out DIR --renew";
+}
+
 class CertificateJudge {
  public:
   CertificateJudge(const std::vector<ReplicaStatus>& replicas, const net_real::TlsSetup* user, system_clock::time_point now)
@@ -118,11 +124,28 @@ class CertificateJudge {
         "name every replica in --endpoints; see 'bramah members list'");
   }
 
-  void JudgeEnds() {
+  // A certificate that lasts less long than those of the other replicas is probably a mistake, and is not renewed any more often.
+  // All replicas therefore get the longest notice that one of them has.
+  system_clock::duration NoticeOfReplicas() const {
+    system_clock::duration longest{};
     for (const auto& [id, state] : states_) {
-      JudgeEnd(ReplicasText({id}) + "'s " + ExpiringPart(*state) + " ", ValidityOf(*state),
-               HasExternalCa(*state) ? "renew the one that the replica's log names"
-                                     : "renew it: bramah cert replica CA --id " + std::to_string(id) + " --out DIR --renew");
+      const net_real::Validity validity = ValidityOf(*state);
+      longest = std::max(longest, validity.end - validity.NoticeAt(net_real::kRenewalNotice));
+    }
+    return longest;
+  }
+
+  void JudgeEnds() {
+    const system_clock::duration notice = NoticeOfReplicas();
+    for (const auto& [id, state] : states_) {
+      const std::string whose = ReplicasText({id}) + "'s " + ExpiringPart(*state) + " ";
+      const net_real::Validity validity = ValidityOf(*state);
+      if (IsDue(validity)) {
+        JudgeEnd(whose, validity, HowToRenew(id, *state));
+      } else if (now_ + notice > validity.end) {
+        Add("ends_soon", whose + EndText(state->end_s(), now_) + ", and has a shorter lifetime than another replica's",
+            "renew the replicas' certificates with equal lifetimes");
+      }
     }
     if (user_ == nullptr) return;
     const net_real::Validity validity = user_->self.validity();
@@ -131,9 +154,11 @@ class CertificateJudge {
     JudgeEnd("your certificate ", validity, "renew it: bramah cert principal CA NAME --out DIR --renew");
   }
 
+  bool IsDue(const net_real::Validity& validity) const { return now_ > validity.NoticeAt(net_real::kRenewalNotice); }
+
   // A certificate that is due has to be renewed before anything else.
   void JudgeEnd(const std::string& whose, const net_real::Validity& validity, const std::string& remedy) {
-    if (now_ <= validity.NoticeAt(net_real::kRenewalNotice)) return;
+    if (!IsDue(validity)) return;
     const int64_t end_s = system_clock::to_time_t(validity.end);
     Add(DaysLeft(end_s, now_) < 0 ? "ended" : "ends_soon", whose + EndText(end_s, now_), remedy);
   }

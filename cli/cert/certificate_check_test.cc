@@ -130,6 +130,29 @@ TEST_F(CertificateCheckTest, ACertificateIsRenewedTwoWeeksBeforeItsEnd) {
             "next: ");
 }
 
+TEST_F(CertificateCheckTest, AShortLifetimeShortensTheNoticeOnlyIfAllReplicasHaveIt) {
+  const auto issue = [this](uint32_t id, days lifetime) {
+    Tls(id).set_begin_s(In(days(0)));
+    Tls(id).set_end_s(In(lifetime));
+  };
+  issue(1, days(365));
+  issue(2, days(15));
+  issue(3, days(2));
+  EXPECT_EQ(Judged(),
+            "ends_soon: replica 3's certificate expires in 2 days, and has a shorter lifetime than another replica's\n"
+            "next: ");
+  issue(1, days(2));
+  issue(2, days(2));
+  EXPECT_EQ(Judged(), "next: nothing is left to do: all connections are encrypted");
+}
+
+TEST_F(CertificateCheckTest, ACertificateThatEndsWithItsCaNeedsANewCa) {
+  Tls(1).set_end_s(In(days(5)));
+  Tls(1).mutable_trusted(0)->set_end_s(In(days(5)));
+  EXPECT_EQ(JudgeCertificates(cell_, nullptr, now_).faults.at(0).problem.Line(),
+            "replica 1's CA expires in 5 days; see \"Rotate the CA\" in docs/certificates.md");
+}
+
 TEST_F(CertificateCheckTest, AReplicaWhoseOwnCertificateIsRevokedIsNamed) {
   Tls(3).set_problem(net_real::kOwnCertificateRevoked);
   EXPECT_EQ(Judged(), "revoked: replica 3: its own certificate is revoked, so its peers reject it\nnext: ");

@@ -3,10 +3,12 @@
 #include <openssl/x509v3.h>
 
 #include <cstddef>
+#include <cstdint>
 #include <ctime>
 #include <vector>
 
 #include "bramah/internal/command_line/text.h"
+#include "cli/cert/tls_text.h"
 #include "net_real/tls/certificate.h"
 #include "net_real/tls/openssl_ptr.h"
 #include "net_real/tls/tls_identity.h"
@@ -70,8 +72,7 @@ std::string TextOfCertificate(const ordered_json& certificate) {
   std::string names = certificate.contains("any_replica") ? " (any id)" : "";
   for (const ordered_json& uri : certificate["uris"]) names += " " + Escaped(uri.get<std::string>());
   for (const ordered_json& host : certificate["hosts"]) names += " " + Escaped(host.get<std::string>());
-  const std::string left =
-      certificate["expired"] == true ? "has expired" : "expires in " + certificate["days_left"].dump() + " days";
+  const std::string left = ExpiryText(certificate["expired"] == true ? -1 : certificate["days_left"].get<int64_t>());
   return word("kind") + (names.empty() ? " without a name" : names) + ", " + left + "\n  valid from " + word("begin") + " to " +
          word("end") + ", serial " + word("serial") + ", issued by " + word("issuer");
 }

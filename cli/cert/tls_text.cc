@@ -40,11 +40,12 @@ net_real::Validity ValidityOf(const v1::TlsState& tls) {
   return {.begin = TimeOfSeconds(tls.begin_s()), .end = TimeOfSeconds(tls.end_s())};
 }
 
-std::string EndText(int64_t end_s, system_clock::time_point now) {
-  const int64_t days = DaysLeft(end_s, now);
+std::string ExpiryText(int64_t days) {
   if (days < 0) return "has expired";
   return days == 0 ? "expires within a day" : "expires in " + std::to_string(days) + (days == 1 ? " day" : " days");
 }
+
+std::string EndText(int64_t end_s, system_clock::time_point now) { return ExpiryText(DaysLeft(end_s, now)); }
 
 bool HasExternalCa(const v1::TlsState& tls) {
   return std::any_of(tls.trusted().begin(), tls.trusted().end(), [&tls](const v1::TrustedAuthority& ca) {
@@ -52,7 +53,14 @@ bool HasExternalCa(const v1::TlsState& tls) {
   });
 }
 
+bool EndsWithOwnCa(const v1::TlsState& tls) {
+  return !HasExternalCa(tls) && std::ranges::any_of(tls.trusted(), [&tls](const v1::TrustedAuthority& ca) {
+    return ca.sha256() == tls.authority() && ca.end_s() == tls.end_s();
+  });
+}
+
 std::string ExpiringPart(const v1::TlsState& tls) {
+  if (EndsWithOwnCa(tls)) return "CA";
   return HasExternalCa(tls) ? "certificate, or a CA in its chain," : "certificate";
 }
 

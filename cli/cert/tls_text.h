@@ -19,12 +19,16 @@ std::chrono::system_clock::time_point TimeOfSeconds(int64_t seconds);
 int64_t DaysLeft(int64_t end_s, std::chrono::system_clock::time_point now);
 // The period in which the certificate that expires first in a replica's or a proxy's chain is valid.
 net_real::Validity ValidityOf(const v1::TlsState& tls);
-// "ends in 12 days", "has ended".
+// Both return a phrase such as "expires in 12 days" or "has expired". `days` is a result of DaysLeft.
+std::string ExpiryText(int64_t days);
 std::string EndText(int64_t end_s, std::chrono::system_clock::time_point now);
 
 // Whether a replica's certificate comes from a CA that `bramah cert` did not create, and so may have intermediate CAs.
 bool HasExternalCa(const v1::TlsState& tls);
-// What expires at `tls.end_s()`: "certificate", or with an external CA "certificate, or a CA in its chain,".
+// Whether it expires together with a CA of `bramah cert`. The remedy is then kRotateCa, because a renewal cannot extend it.
+bool EndsWithOwnCa(const v1::TlsState& tls);
+inline constexpr char kRotateCa[] = "see \"Rotate the CA\" in docs/certificates.md";
+// What expires at `tls.end_s()`: "certificate", "CA", or with an external CA "certificate, or a CA in its chain,".
 std::string ExpiringPart(const v1::TlsState& tls);
 
 // mode, end, days_left, trusted, problem and plaintext; null of a replica without a certificate.

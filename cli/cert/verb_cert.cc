@@ -1,4 +1,6 @@
 // bramah cert: certificates for the replicas and users of a cell, and a CA that issues them.
+#include <sys/stat.h>
+
 #include <chrono>
 #include <cstdint>
 #include <cstdio>
@@ -9,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "bramah/internal/command_line/context.h"
 #include "bramah/internal/command_line/json_text.h"
 #include "bramah/internal/command_line/shell_word.h"
@@ -16,9 +19,11 @@
 #include "cli/base/cell_name.h"
 #include "cli/cert/certificate_authority.h"
 #include "cli/cert/certificate_text.h"
+#include "cli/cert/tls_text.h"
 #include "cli/cert/verbs.h"
 #include "net_real/tls/certificate.h"
 #include "net_real/tls/new_certificate.h"
+#include "net_real/tls/tls_identity.h"
 #include "net_real/tls/tls_name.h"
 #include "nlohmann/json.hpp"
 
@@ -38,6 +43,7 @@ struct CertArgs {
   std::string principal;
   std::string proxy;
   CertificateOrder order;
+  bool has_days = false;  // Whether --days was given.
   std::vector<std::string> files;
 };
 
@@ -84,13 +90,33 @@ std::optional<Failure> OpenAuthority(const CertArgs& args, CertificateAuthority*
   return failure;
 }
 
-// Those of the certificate in `directory`, if there is one.
-std::vector<std::string> FormerHosts(const std::string& directory) {
-  std::vector<net_real::X509Ptr> former;
-  if (ReadCertificates(directory + "/self.pem", &former).has_value() || former.empty()) return {};
-  std::vector<std::string> hosts = net_real::HostsOf(former[0].get());
-  std::erase_if(hosts, std::not_fn(net_real::IsCertificateHost));
-  return hosts;
+// What a renewal keeps of the certificate that it replaces, or warns of changing.
+struct Former {
+  std::vector<std::string> hosts;
+  int64_t days = 0;  // Its lifetime.
+  uid_t owner = 0;
+};
+
+std::optional<Former> ReadFormer(const std::string& file) {
+  std::vector<net_real::X509Ptr> found;
+  struct stat status {};
+  if (stat(file.c_str(), &status) != 0 || ReadCertificates(file, &found).has_value()) return std::nullopt;
+  Former former{.hosts = net_real::HostsOf(found[0].get()), .owner = status.st_uid};
+  std::erase_if(former.hosts, std::not_fn(net_real::IsCertificateHost));
+  const net_real::Validity validity = net_real::IdentityOf(found[0].get()).validity();
+  former.days = DaysLeft(system_clock::to_time_t(validity.end), validity.begin);
+  return former;
+}
+
+void WarnOfRenewal(const Context& context, const CertArgs& args, const std::string& file, const Former& former) {
+  if (!args.has_days && former.days > 0 && former.days < args.order.days) {
+    Warn(context, absl::StrCat("the lifetime has grown from ", former.days, " to ", args.order.days, " days"),
+         absl::StrCat("to keep the shorter one, repeat this with --days ", former.days));
+  }
+  struct stat status {};
+  if (stat(file.c_str(), &status) != 0 || status.st_uid == former.owner) return;
+  Warn(context, absl::StrCat("user ", former.owner, " owned ", Escaped(file), ", and cannot read it any more"),
+       "give it back: " + QuotedLine({"chown", std::to_string(former.owner), file}));
 }
 
 int RunIssue(const Context& context, const CertArgs& args) {
@@ -107,10 +133,13 @@ int RunIssue(const Context& context, const CertArgs& args) {
   CertificateAuthority authority;
   if (auto failure = OpenAuthority(args, &authority)) return Report(context, *failure);
   if (auto failure = FindName(args, authority.cell(), &order.name)) return Report(context, *failure);
-  if (order.renew && args.replica.has_value() && order.hosts.empty()) order.hosts = FormerHosts(order.directory);
+  const std::string file = order.directory + "/self.pem";
+  const std::optional<Former> former = order.renew ? ReadFormer(file) : std::nullopt;
+  if (former.has_value() && args.replica.has_value() && order.hosts.empty()) order.hosts = former->hosts;
   net_real::X509Ptr made;
   if (auto failure = authority.Issue(order, system_clock::now(), &made)) return Report(context, *failure);
-  PrintCertificate(context, order.directory + "/self.pem", made.get(), "That file contains the private key: keep it secret.");
+  PrintCertificate(context, file, made.get(), "That file contains the private key: keep it secret.");
+  if (former.has_value()) WarnOfRenewal(context, args, file, *former);
   return net_real::kExitOk;
 }
 
@@ -193,6 +222,7 @@ void AddOrder(CLI::App& verb, const ArgsPtr& args, uint32_t days) {
       ->required()
       ->type_name("DIR");
   verb.add_option("--days", args->order.days, "Validity in days, capped at the CA's expiry")
+      ->each([args](const std::string&) { args->has_days = true; })
       ->capture_default_str()
       ->type_name("N");
   verb.add_flag("--renew", args->order.renew, "Replace existing files of the same identity; keep other CAs in ca.pem");

@@ -115,6 +115,14 @@ TEST_F(CertTest, FilesAreReplacedOnlyWhenAsked) {
                 "bramah: exists: " + File("ann/self.pem") + " is not the certificate of bramah://demo/principal/eve; ");
 }
 
+TEST_F(CertTest, ARenewalWarnsIfItLengthensTheLifetimeUnasked) {
+  ASSERT_EQ(Ann({"--days", "2"}).code, 0);
+  EXPECT_EQ(Ann({"--renew", "--days", "7"}).err, "");
+  EXPECT_EQ(Ann({"--renew"}).err,
+            "bramah: warning: the lifetime has grown from 7 to 90 days; to keep the shorter one, repeat this with --days 7\n");
+  EXPECT_EQ(Ann({"--renew"}).err, "");
+}
+
 TEST_F(CertTest, ACellCanGoFromOneCaToAnother) {
   ASSERT_EQ(Ann().code, 0);
   ASSERT_EQ(Cert({"ca", File("next"), "--cell", "demo"}).code, 0);

@@ -183,6 +183,18 @@ TEST_F(TlsDirectoryTest, ACertificateMustServeEveryEndThatItsOwnerTakes) {
   EXPECT_FALSE(usable("principal/ann", "serverAuth", {}));
 }
 
+TEST_F(TlsDirectoryTest, ACertificateThatEndsWithItsCaGetsTheNoticeOfTheCa) {
+  const ExternalCertificate root = ExternalCa("root", nullptr);
+  const ExternalCertificate own = ExternalLeaf("URI:bramah://demo/replica/1", root);
+  ASSERT_EQ(X509_set1_notAfter(own.certificate.get(), X509_get0_notAfter(root.certificate.get())), 1);
+  ASSERT_GT(X509_sign(own.certificate.get(), root.key.get(), EVP_sha256()), 0);
+  Write("ca.pem", root.Pem());
+  Write("self.pem", own.KeyPem() + own.Pem());
+  TlsDirectory directory;
+  ASSERT_FALSE(directory.Open(path_, kFirst).has_value());
+  EXPECT_EQ(directory.current().self.expiring_issuer, "/CN=root");
+}
+
 TEST_F(TlsDirectoryTest, TheEarliestExpiryInTheChainCounts) {
   const ExternalCertificate root = ExternalCa("root", nullptr);
   Write("ca.pem", root.Pem());

@@ -44,7 +44,7 @@ TlsIdentity IdentityOfChain(const STACK_OF(X509)* chain) {
     const X509* const issuer = sk_X509_value(chain, i);
     const auto end = EndOf(issuer).value_or(std::chrono::system_clock::time_point::min());
     identity.issuers_end = std::min(identity.issuers_end, end);
-    if (end >= identity.end) continue;
+    if (end > identity.end) continue;  // A certificate that ends with its CA is capped by it, so renewing it does not help.
     identity.end = end;
     identity.begin = BeginOf(issuer).value_or(std::chrono::system_clock::time_point());
     identity.expiring_issuer = absl::CHexEscape(NameOfCa(issuer));

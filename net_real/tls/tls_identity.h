@@ -26,7 +26,7 @@ struct TlsIdentity {
   // These are known only of a chain.
   std::string authority;  // the SHA-256 of the trusted CA at its top
   std::chrono::system_clock::time_point issuers_end = std::chrono::system_clock::time_point::max();  // the earliest of its CAs
-  std::string expiring_issuer;  // the printable name of the CA that expires before the certificate; empty: none does
+  std::string expiring_issuer;  // the printable name of the CA that expires no later than the certificate; empty: none does
   std::string proxy;            // its name, if it is one
 
   Validity validity() const { return {.begin = begin, .end = end}; }
