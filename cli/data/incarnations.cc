@@ -22,12 +22,17 @@ constexpr size_t kRestoresBytesMax = 64 << 20;  // millions of restores
 // Of the file itself, if the name is a link such as "latest". Empty for a pipe or standard input, which lie in no directory.
 fs::path BackupDirectoryOf(const std::string& file) {
   std::error_code error;
-  return file != "-" && fs::is_regular_file(file, error) ? fs::canonical(file, error).parent_path() : fs::path();
+  if (file == "-" || !fs::is_regular_file(file, error)) return {};
+  // A relative name has no canonical form below a directory that this user may not enter.
+  const fs::path real = fs::canonical(file, error);
+  if (!error) return real.parent_path();
+  return fs::is_symlink(file, error) ? fs::path() : (fs::path(".") / file).parent_path();
 }
 
-void ReadRestores(const fs::path& path, const std::vector<std::string>& names, std::vector<KnownIncarnation>& known) {
+// This and the next function return whether the file could be read.
+bool ReadRestores(const fs::path& path, const std::vector<std::string>& names, std::vector<KnownIncarnation>& known) {
   std::string text;
-  if (net_real::ReadTextFile(path, kRestoresBytesMax, &text).has_value()) return;
+  if (net_real::ReadTextFile(path, kRestoresBytesMax, &text).has_value()) return false;
   std::istringstream file(text);
   for (std::string line; std::getline(file, line);) {
     std::istringstream words(line);
@@ -37,30 +42,37 @@ void ReadRestores(const fs::path& path, const std::vector<std::string>& names, s
     absl::StripTrailingAsciiWhitespace(&name);
     if (std::find(names.begin(), names.end(), name) != names.end()) known.push_back({incarnation, path.string()});
   }
+  return true;
 }
 
-void ReadOtherBackup(const fs::path& path, const std::vector<std::string>& names, std::vector<KnownIncarnation>& known) {
+bool ReadOtherBackup(const fs::path& path, const std::vector<std::string>& names, std::vector<KnownIncarnation>& known) {
   std::string head(kHeadBytes, '\0');
   std::ifstream file(path, std::ios::binary);
+  if (!file.is_open()) return false;
   file.read(head.data(), static_cast<std::streamsize>(head.size()));
   head.resize(static_cast<size_t>(file.gcount()));
   for (const std::string& name : names) {
     if (const std::optional<uint32_t> incarnation = backup::IncarnationOf(head, name))
       known.push_back({*incarnation, path.string()});
   }
+  return true;
 }
 
 }  // namespace
 
-std::vector<KnownIncarnation> IncarnationsBeside(const std::string& backup_file, const std::vector<std::string>& names) {
+std::vector<KnownIncarnation> IncarnationsBeside(const std::string& backup_file, const std::vector<std::string>& names,
+                                                 std::vector<std::string>& unread) {
   std::vector<KnownIncarnation> known;
+  const fs::path directory = BackupDirectoryOf(backup_file);
+  if (directory.empty()) return known;
   std::error_code error;
-  for (fs::directory_iterator at(BackupDirectoryOf(backup_file), error); !error && at != fs::directory_iterator();
-       at.increment(error)) {
+  for (fs::directory_iterator at(directory, error); !error && at != fs::directory_iterator(); at.increment(error)) {
     std::error_code unreadable;
     if (!at->is_regular_file(unreadable)) continue;
-    at->path().filename() == kRestoresFile ? ReadRestores(at->path(), names, known) : ReadOtherBackup(at->path(), names, known);
+    const auto read = at->path().filename() == kRestoresFile ? ReadRestores : ReadOtherBackup;
+    if (!read(at->path(), names, known)) unread.push_back(at->path());
   }
+  if (error) unread.push_back(directory);
   return known;
 }
 

@@ -18,9 +18,10 @@ struct KnownIncarnation {
   std::string source;  // where it was found: a path or an endpoint
 };
 
-// Those of cells with one of `names`, in the directory of `backup_file`: in kRestoresFile, and in the other backups there. What
-// cannot be read is left out.
-std::vector<KnownIncarnation> IncarnationsBeside(const std::string& backup_file, const std::vector<std::string>& names);
+// Those of cells with one of `names`, in the directory of `backup_file`: in kRestoresFile, and in the other backups there. The
+// paths that cannot be read, and may hide a greater incarnation, are added to `unread`.
+std::vector<KnownIncarnation> IncarnationsBeside(const std::string& backup_file, const std::vector<std::string>& names,
+                                                 std::vector<std::string>& unread);
 
 // Appends a line to kRestoresFile beside `backup_file`, and syncs it. Returns why that failed.
 std::optional<std::string> RecordRestore(const std::string& backup_file, const std::string& cell, uint32_t incarnation);

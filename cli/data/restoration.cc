@@ -102,7 +102,15 @@ CellStatus AskOldCell(Context context) {
 std::vector<KnownIncarnation> DiscoverIncarnations(const Context& context, const RestoreArgs& args, const std::string& old_name,
                                                    std::string& running) {
   const std::vector<std::string> names = {old_name, args.cell.empty() ? old_name : args.cell};
-  std::vector<KnownIncarnation> known = IncarnationsBeside(args.file, names);
+  std::vector<std::string> unread;
+  std::vector<KnownIncarnation> known = IncarnationsBeside(args.file, names, unread);
+  if (!unread.empty() && args.incarnation == 0) {
+    const std::string others = unread.size() == 1 ? "" : " and " + std::to_string(unread.size() - 1) + " more";
+    Warn(context,
+         "cannot read " + Escaped(*std::ranges::min_element(unread)) + others +
+             ", which may show a later incarnation, so the new cell may repeat fencing tokens",
+         "restore again as a user who can read that, or with an --incarnation that the cell never had");
+  }
   if (context.endpoints.empty()) return known;
   for (const net_real::ReplicaStatus& replica :
        AskOldCell(context).replicas) {
@@ -143,6 +151,7 @@ std::optional<Failure> ChooseFounder(const RestoreArgs& args, const backup::Back
             (in_backup ? "" : ", as " + Escaped(latest->source) + " shows"),
         "pass an --incarnation from " + std::to_string(next.incarnation) + " to " + std::to_string(cell::kIncarnationMax));
   }
+  if (founder.cell.empty()) return UsageFailure("the backup has no cell name, because its cell never ran", "pass --cell");
   const std::string problem = ProblemOfCellName(founder.cell);
   if (!problem.empty()) return UsageFailure("'" + founder.cell + "' " + problem, "pass another --cell");
   return std::nullopt;

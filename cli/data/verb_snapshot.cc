@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <system_error>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -203,6 +204,10 @@ int SaveCell(const Context& context, const std::string& path) {
 int SaveDirectory(const Context& context, const std::string& path, const std::string& directory) {
   net_real::StoredFiles stored;
   if (auto failure = net_real::ReadStoredFiles(directory, &stored)) return Report(context, *failure);
+  for (const FileInfo& file : stored.files) {
+    if (std::error_code error; !std::filesystem::equivalent(path, directory + "/" + FileName(file.id), error)) continue;
+    return Report(context, UsageFailure(Escaped(path) + " is a file of the replica", "name a file in another directory"));
+  }
   const storage::Inspection inspection = storage::Inspect(stored.files, stored.contents);
   backup::Backup backup;
   if (const auto problem = backup::OfReplica(inspection, backup)) {

@@ -75,6 +75,7 @@ TEST_F(SnapshotTest, ACellGoesOnFromTheDirectoryOfOneReplica) {
   const std::string survivor = File("1");
   EXPECT_EQ(Run({"snapshot", "save", File("last"), "--dir", survivor}).code, 73) << "it runs";
   KillAll();
+  EXPECT_EQ(Run({"snapshot", "save", survivor + "/identity", "--dir", survivor}).code, 64);
   const Finished saved = Run({"snapshot", "save", File("last"), "--dir", survivor});
   ASSERT_EQ(saved.code, 0) << saved.err;
   EXPECT_NE(saved.err.find("lacks any write that was acknowledged without that replica"), std::string::npos) << saved.err;
