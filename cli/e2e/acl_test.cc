@@ -102,7 +102,8 @@ TEST_F(AclTest, AMisspeltListDoesNotGetControlOfItselfUnlessForced) {
   ASSERT_EQ(As("ann", {"put", "--parents", list, "anne"}).code, 0);
   EXPECT_EQ(As("ann", {"acl", list, "--write", "operators", "--change", "operators"}).code, 75);
   EXPECT_EQ(As("ann", {"acl", list, "--write", "operators", "--change", "operators", "--force"}).code, 0);
-  for (const char* const path : {"/ls/demo", "/ls/demo/acl"}) {
+  ASSERT_EQ(As("ann", {"put", "/ls/demo/acl/other", "ann"}).code, 0);
+  for (const char* const path : {"/ls/demo", "/ls/demo/acl", "/ls/demo/acl/other"}) {
     EXPECT_EQ(As("ann", {"acl", path, "--change", "operators"}).code, 75) << path;
     EXPECT_EQ(As("anne", {"acl", path, "--change", "operators"}).code, 0) << path;
     EXPECT_EQ(As("ann", {"acl", path, "--change", "operators"}).code, 77) << path;

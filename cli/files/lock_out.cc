@@ -36,7 +36,7 @@ bool LeavesNobody(const AclReader& acls, const std::string& path, const Acl& nam
 // Returns whether the caller would lose control of the root or of ACL files to a list that it could not add itself to.
 bool HandsOverControl(const AclReader& acls, const std::string& path, const Acl& names) {
   const std::string list = "/acl/" + names.change;
-  const bool is_administrative = path == "/" || path == "/acl" || path == list;
+  const bool is_administrative = path == "/" || path == "/acl" || IsAclFile(path);
   return is_administrative && acls.Read(names.change) == Listing::kOthers && acls.MayChangeAcl(path) &&
          !MayWriteAfterwards(acls, list, path, names);
 }

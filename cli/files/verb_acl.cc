@@ -76,7 +76,8 @@ class AclAdvisor {
     }
     if (ways.empty()) return;
     Warn(context_, "every principal can still " + absl::StrJoin(ways, " or "),
-         "restrict that too: " + absl::StrJoin(commands, " && "));
+         std::string(owners == "NAME" ? "restrict that too, with an ACL of your own as NAME: " : "restrict that too: ") +
+             absl::StrJoin(commands, " && "));
   }
 
   void TellOf(const std::string& acl, const std::string& right, Listing listing) {
@@ -177,13 +178,14 @@ void AddAclVerb(CLI::App& app, Context& context) {
       ->type_name("NAME");
   verb->add_option("--change", args->acl.change, "ACL for changing the node's ACL names")->check(named)->type_name("NAME");
   verb->add_option("--if-generation", args->if_generation, "Apply only if the ACL generation is N")->type_name("N");
-  verb->add_flag("--force", args->force, "Set --change even if that locks you or all principals out");
+  verb->add_flag("--force", args->force, "Set --change even if that causes exit 75");
   verb->footer(
       "An ACL is the cell's file /acl/NAME, which lists principals separated by spaces or line breaks. 'everyone' and\n"
       "'nobody' need no file. A missing file counts as an empty list and causes a warning. New nodes inherit their\n"
       "directory's ACL names. Permissions are checked when a node is opened or removed, or its ACL names are set.\n"
       "A warning also appears while every principal can edit a list or change the node's ACL names.\n"
-      "Exit 77: permission denied. Exit 75: the change was rejected because it would lock you or all principals out.");
+      "Exit 77: permission denied. Exit 75: nobody could undo the change, or you could not and the node is the root,\n"
+      "/acl or an ACL file.");
   verb->callback([args, &context] { context.run = [args, &context] { return RunAcl(context, *args); }; });
 }
 
