@@ -2,11 +2,13 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
 #include <iostream>
 #include <string>
+#include <system_error>
 #include <vector>
 
 #include "CLI/App.hpp"
@@ -135,10 +137,13 @@ void WarnOfSlips(const Context& context, const LostValues& lost) {
 
 // A command is not done before what it said has been written.
 int Written(const Context& context, int code) {
+  errno = 0;
   std::cout.flush();
   const bool whole = std::fflush(stdout) == 0 && std::ferror(stdout) == 0 && std::cout.good();
   if (whole || code != net_real::kExitOk) return code;
-  return Report(context, {net_real::kExitIo, "io", "cannot write standard output", "check the output file or pipe"});
+  // If an earlier write has failed, its cause is no longer known.
+  const std::string cause = errno == 0 ? "" : ": " + std::generic_category().message(errno);
+  return Report(context, {net_real::kExitIo, "io", "cannot write standard output" + cause, "check the output file or pipe"});
 }
 
 int Main(int argc, char** argv) {

@@ -205,6 +205,11 @@ std::optional<Failure> FindUnknownVerb(const CLI::App& app, const std::vector<st
 
 Failure Misuse(const CLI::App& app, const std::vector<std::string>& args, const std::string& problem) {
   const auto [at, known, unknown_verb] = FollowVerbs(app, args);
+  // Word processors and web pages turn "--" into an en dash or an em dash.
+  const auto options_end = std::find(args.begin(), args.end(), "--");
+  const auto is_pasted = [](const std::string& arg) { return arg.starts_with("\u2013") || arg.starts_with("\u2014"); };
+  if (const auto pasted = std::find_if(args.begin(), options_end, is_pasted); pasted != options_end)
+    return UsageFailure("'" + *pasted + "' begins with a typographic dash", "type two hyphens instead");
   if (unknown_verb.has_value()) return *unknown_verb;
   const bool runs_commands = at->get_name() == "lock" || at->get_name() == "elect";
   if (const size_t command = runs_commands ? CommandWithoutDashes(*at, args) : 0; command != 0) {

@@ -21,6 +21,7 @@ with_subcommands() {
   advises "the nearest is 'replay'" bramah sim repaly 7
   advises "the nearest is '--details'" bramah sim run --detail --seeds 0..1
   advises "the nearest is '--timeout'" bramah ls --timout=1s /ls/local
+  advises "begins with a typographic dash; type two hyphens" bramah lock $'\xe2\x80\x94try' /ls/local/job -- true
   advises "has no command 'frobnicate'; run 'bramah --help'" bramah frobnicate
   [ "$(bramah help)" = "$(bramah --help)" ] || fail "'bramah help' differs from --help"
   [ "$(bramah help sim run)" = "$(bramah sim run --help)" ] || fail "'bramah help sim run' differs from --help"
@@ -85,7 +86,42 @@ with_files_of_another_user() {
   }
 }
 
+# as_another_user COMMAND...: runs it without access to the paths in $private.
+as_another_user() {
+  local status=0
+  if [ "$(id -u)" -eq 0 ]; then
+    setpriv --reuid 12345 --regid 12345 --clear-groups "./$1" "${@:2}"
+  else
+    chmod 0 "${private[@]}"
+    "$@" || status=$?
+    chmod 700 "${private[@]}"
+    return "$status"
+  fi
+}
+
+# It uses the stopped cell of with_a_cell, and the copy of the program that with_files_of_another_user has made.
+with_private_files() {
+  private=(ca empty backups/later cell/r*)
+  bramah cert ca ca --cell demo
+  mkdir -m 700 empty
+  mkdir -m 777 backups out
+  advises "cannot use ca: Permission denied; run this as the owner" as_another_user bramah cert principal ca ann --out out/ann
+  advises "cannot use empty: Permission denied" as_another_user bramah cert ca empty --cell demo
+  advises "cannot create empty/seeds: Permission denied" as_another_user bramah sim run --seeds 0..1 --out empty/seeds
+  chmod go+rwX cell cell/[!r]*
+  advises "Permission denied; run this as its owner" as_another_user bramah cell up --dir cell --detach
+  bramah snapshot save backups/later --dir cell/r3
+  install -m 644 backups/later backups/earlier
+  as_another_user bramah snapshot restore backups/earlier --dir out/new --listen 127.0.0.1:1 2> said
+  grep -q 'warning: cannot read .*/backups/later, which may show a later incarnation' said || fail "no warning: $(cat said)"
+  [ "$(id -u)" -eq 0 ] || return 0
+  bramah cert principal ca ann --out ann
+  chown 12345 ann/self.pem
+  bramah cert principal ca ann --out ann --renew 2>&1 | grep -F 'give it back: chown 12345 ann/self.pem'
+}
+
 with_subcommands
 with_the_simulator
 with_a_cell
 with_files_of_another_user
+with_private_files

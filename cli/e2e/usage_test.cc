@@ -306,8 +306,9 @@ TEST(UsageTest, OutputThatCannotBeWrittenIsAFailure) {
   for (const char* command : {"$0 --help >/dev/full", "$0 --version >/dev/full", "$0 sim plan 1 >/dev/full"}) {
     const Finished run = Shell(command);
     EXPECT_EQ(run.code, 74) << command;
-    EXPECT_EQ(run.err.find("bramah: io: cannot write standard output; "), 0u) << run.err;
+    EXPECT_EQ(run.err.find("bramah: io: cannot write standard output"), 0u) << run.err;
   }
+  EXPECT_NE(Shell("$0 sim list >/dev/full").err.find(": No space left on device; "), std::string::npos);
 }
 
 // Whether the kernel's set of signals of that name has SIGTERM in it.

@@ -227,12 +227,16 @@ std::optional<Failure> CellDirectory::Load(const std::string& name, uint32_t rep
   const size_t all = plan_.members.size();
   std::string lost;
   size_t kept = all;
+  std::optional<Failure> inaccessible;  // Such a replica may be intact.
   for (const auto& [id, endpoint] : plan_.members) {
-    if (!FindLost(id).has_value()) continue;
+    const std::optional<Failure> failure = FindLost(id);
+    if (!failure.has_value()) continue;
+    if (std::error_code error; !fs::exists(ReplicaPath(id) + "/identity", error) && error) inaccessible = failure;
     lost += (lost.empty() ? "" : ", ") + ReplicaPath(id);
     --kept;
   }
   if (kept > all / 2) return std::nullopt;
+  if (inaccessible.has_value()) return inaccessible;
   return Failure{
       net_real::kExitDirectory, "lost_replica",
       "only " + std::to_string(kept) + " of " + std::to_string(all) + " replicas are left: no identity can be read in " + lost,
@@ -246,7 +250,7 @@ std::optional<Failure> CellDirectory::FindLost(size_t id) const {
   const std::string cause = "replica " + std::to_string(id) + " stays down: ";
   if (error) {
     return Failure{net_real::kExitDirectory, "lost_replica", cause + "cannot access " + identity + ": " + error.message(),
-                   "make it readable and restart the cell"};
+                   "run this as its owner, or make it readable, and restart the cell"};
   }
   return Failure{net_real::kExitDirectory, "lost_replica",
                  cause + "no identity in " + ReplicaPath(id) + ", and an empty replica would lack this one's votes and log",

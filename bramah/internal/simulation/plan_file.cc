@@ -161,7 +161,6 @@ std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args,
     constexpr std::string_view kBegin = "cannot read ";
     if (failure->cause.starts_with(kBegin))
       failure->cause.insert(kBegin.size(), "plan ");  // else a mistyped seed seems to be a file
-    failure->remedy = "pass a seed or an existing plan file";
     return failure;
   }
   const std::string writer = VersionOfPlan(text);

@@ -185,7 +185,11 @@ class SweepRun {
   // Reads what earlier attempts at this shard have done, and begins the file of this one.
   std::optional<Failure> Resume() {
     std::error_code error;
-    std::filesystem::create_directories(args_.out, error);  // listing reports a failure
+    std::filesystem::create_directories(args_.out, error);
+    if (error) {
+      return Failure{net_real::kExitIo, "io", "cannot create " + Escaped(args_.out) + ": " + error.message(),
+                     "pass a directory that you may write as --out"};
+    }
     std::vector<ResultFile> files;
     if (auto failure = ListResultFiles(args_.out, files)) return failure;
     if (auto failure = CheckSameCampaign(shard_, files)) return failure;
