@@ -248,6 +248,16 @@ TEST_F(LivenessTest, AMajorityHasToWinAnElection) {
   EXPECT_TRUE(WatchUntil(60 * kSecond).ends_with("20 elections have failed"));
 }
 
+// Calls have no deadline meanwhile, so only this rule notices.
+TEST_F(LivenessTest, ALeaderHasToCommitItsEntries) {
+  Run(0, [this](ProcessId, const Message& message) {
+    const auto* const append = message.As<v1::AppendRequest>();
+    return world_->now() < 900 * kMillisecond || append == nullptr || append->entries().empty();
+  });
+  const std::string overdue = WatchUntil(30 * kSecond);
+  EXPECT_NE(overdue.find("no leader commits"), std::string::npos) << overdue;
+}
+
 TEST_F(LivenessTest, ReplicasBeyondTheLimitsAreNoMajority) {
   Run(0, NoVotes, R"(fault { kind: CUT from: "r1" to: "r*" } fault { kind: SLOW_DISK process: "r2" amount: 300000000 })");
   EXPECT_EQ(WatchUntil(30 * kSecond), "");
