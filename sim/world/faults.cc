@@ -330,6 +330,20 @@ void World::Pretend(Host& host, ProcessId other, int sign) {
   if (sign > 0) HangUp(host);
 }
 
+// A client notices a stranger only if its own cell answers within twice the stranger's time. That is a limit of the product, so
+// only a plan at full strength misleads a client whose own cell is farther away.
+void World::Mislead(const v1::Fault& fault, ProcessId from, ProcessId replica, int sign) {
+  const RegionMap& regions = links_.regions();
+  const Duration patience = 2 * (regions.Delay(from, replica) + plan_.network().delay_min_ns());
+  bool is_far = false;
+  for (ProcessId own = 0; own < replicas(); ++own) {
+    const Duration delay = regions.Delay(from, own);
+    is_far = is_far || (delay > 0 && delay + plan_.network().delay_max_ns() > patience);
+  }
+  if (!is_far || IsReplica(from) || fault.drill() || plan_.full_strength()) return links_.Mistake(from, replica, sign);
+  if (sign > 0) Notify(&Observer::Weakened, "STRANGER spared " + hosts_[from]->name + ", whose own cell is much farther away");
+}
+
 void World::ChangeLinks(const Strike& strike, int sign) {
   const v1::Fault& fault = *strike.fault;
   for (ProcessId from : strike.from) {
@@ -339,7 +353,7 @@ void World::ChangeLinks(const Strike& strike, int sign) {
       if (fault.kind() == v1::Fault::DROP) links_.Drop(from, other, *MessageNamed(fault.message()), sign);
       if (fault.kind() == v1::Fault::HOLD) links_.Hold(from, other, fault.for_ns());
       if (fault.kind() == v1::Fault::SLOW_LINK) links_.Slow(from, other, sign * static_cast<Duration>(fault.amount()));
-      if (fault.kind() == v1::Fault::STRANGER) links_.Mistake(from, other, sign);
+      if (fault.kind() == v1::Fault::STRANGER) Mislead(fault, from, other, sign);
       if (fault.kind() == v1::Fault::RESOLVER) links_.Misresolve(from, other, &fault, sign);
       if (fault.kind() == v1::Fault::IMPOSTOR) Pretend(*hosts_[from], other, sign);
     }

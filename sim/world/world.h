@@ -520,6 +520,7 @@ class World {
   bool MeetsCut(ProcessId from, ProcessId to);
   void LoseDisk(Host& host);
   void Pretend(Host& host, ProcessId other, int sign);
+  void Mislead(const v1::Fault& fault, ProcessId from, ProcessId replica, int sign);
   void ChangeLinks(const Strike& strike, int sign);
   std::string_view WhySkipped(const Strike& strike) const;
   std::vector<ProcessId> Resolve(const google::protobuf::RepeatedPtrField<std::string>& names, ProcessId trigger) const;

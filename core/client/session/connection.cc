@@ -69,7 +69,7 @@ void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
   const CellIdentity peer{up.peer->cell(), up.peer->cell_id()};
   survey_.Hear(locator_.endpoint(), peer);
   proven_ = up.proven != nullptr;
-  if (!pinned_) AskOthers(now, out);
+  if (!pinned_) AskOthers(now, now - dialled_at_, out);
   if (IsForeign(peer)) return Abandon(now, CloseReason::kForeign, out);
   phase_ = Phase::kUp;
   locator_.Greeted();
@@ -133,10 +133,12 @@ void Connection::ChooseCell(Time now, Effects& out) {
   survey_.Begin(out);
   if (phase_ != Phase::kUp) return;
   survey_.Hear(locator_.endpoint(), peer_cell_);
-  AskOthers(now, out);
+  AskOthers(now, round_trip_, out);
 }
 
-void Connection::AskOthers(Time now, Effects& out) { proven_ ? survey_.Trust() : survey_.Ask(now, dials_, out); }
+void Connection::AskOthers(Time now, Duration round_trip, Effects& out) {
+  proven_ ? survey_.Trust() : survey_.Ask(now, round_trip, dials_, out);
+}
 
 void Connection::RunSurvey(Time now, Effects& out) {
   survey_.Run(now, out);

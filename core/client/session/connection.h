@@ -107,7 +107,7 @@ class Connection {
   Time ProbeAt() const;
 
  private:
-  void AskOthers(Time now, Effects& out);
+  void AskOthers(Time now, Duration round_trip, Effects& out);
   void Note(v1::Code code, const std::string& reason);
   // Abandons the stream if the record rejects `met`, and returns whether it does.
   bool Rejects(Time now, const v1::CellRecord& met, Effects& out);

@@ -8,9 +8,8 @@
 namespace bramah::client {
 namespace {
 
-// How long the others have once one has answered, as a part of `stall`: 250 ms of 2 s. Who lives answers within a connection's
-// three journeys: that is enough for another continent, and for a machine that is busy. A process that is gone is refused at once;
-// only a machine that is off says nothing, and every command waits so long for it.
+// How long the others have at least once one has answered, as a part of `stall`: 250 ms of 2 s. A process that is gone is
+// refused at once. Only a machine that is off says nothing, and every command waits so long for it.
 constexpr int kPatiencePart = 8;
 
 }  // namespace
@@ -46,10 +45,10 @@ void Survey::Hear(const std::string& endpoint, const CellIdentity& cell) {
   }
 }
 
-void Survey::Ask(Time now, uint64_t& dials, Effects& out) {
+void Survey::Ask(Time now, Duration round_trip, uint64_t& dials, Effects& out) {
   if (asked_) return;
   asked_ = true;
-  ends_at_ = now + config_->stall / kPatiencePart;
+  ends_at_ = now + std::clamp(2 * round_trip, config_->stall / kPatiencePart, config_->stall);
   for (size_t at = 0; at < endpoints_.size(); ++at) {
     if (!endpoints_[at].cell.empty()) continue;
     conns_[at] = ConnId(2 * dials + 1);

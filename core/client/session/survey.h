@@ -46,7 +46,8 @@ class Survey {
   // A server said this of itself at `endpoint`, which need not be one of the list.
   void Hear(const std::string& endpoint, const CellIdentity& cell);
   // Greets whoever has not been heard, unless that was done since Begin. `dials` counts the client's connections.
-  void Ask(Time now, uint64_t& dials, Effects& out);
+  // `round_trip` is how long the first server took to answer. The others get twice as long, because they may be as far away.
+  void Ask(Time now, Duration round_trip, uint64_t& dials, Effects& out);
 
   // Nobody has to be asked: a certificate proves the cell, and those of others cannot be reached.
   void Trust() { asked_ = true; }

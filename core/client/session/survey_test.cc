@@ -136,6 +136,18 @@ TEST(Survey, WhoIsDeadCostsAShortWhileOnce) {
   EXPECT_EQ(silent, 2);
 }
 
+TEST(Survey, OthersMayTakeTwiceAsLongAsTheFirstServer) {
+  Harness h;
+  const Duration round_trip = h.config.stall / 10;
+  h.Call(v1::OPEN_SESSION);
+  h.Run(round_trip);
+  Up(h, h.conn(), "demo", kOne);
+  h.Run(2 * round_trip - 1);
+  EXPECT_EQ(h.Count<v1::CreateSession>(), 0);
+  h.Run(1);
+  EXPECT_EQ(h.Count<v1::CreateSession>(), 1);
+}
+
 TEST(Survey, ServersThatKnowNoIdAreOfAnyCellOfTheirName) {
   Harness h;
   Begin(h, 0);
