@@ -2,6 +2,7 @@
 
 A request is a tuple of its name and its fields, as ("delete", "/a", -1). The fields of a multi are requests.
 """
+import select
 import socket
 import struct
 from typing import Any, Callable
@@ -132,15 +133,28 @@ class Session:
                   for xid, request in zip(xids, requests))
         responses = []
         try:
-            if not self.socket:
-                raise ConnectionError
-            self.socket.sendall(b"".join(map(encode_buffer, frames)))
+            self.write(b"".join(map(encode_buffer, frames)))
             for xid, request in zip(xids, requests):
                 responses.append(self.read_response(xid, request[0]))
         except ConnectionError:
             self.disconnect()
             responses.append(CLOSED)
         return responses
+
+    def write(self, data: bytes) -> None:
+        """Stops when the server has shut its side down. ZooKeeper then may neither read the rest nor reset the connection."""
+        if not self.socket:
+            raise ConnectionError
+        poll = select.poll()
+        poll.register(self.socket, select.POLLOUT | select.POLLRDHUP)
+        rest = memoryview(data)
+        while rest:
+            ready = poll.poll(1000 * self.patience)
+            if not ready:
+                raise TimeoutError
+            if ready[0][1] & select.POLLRDHUP:
+                return
+            rest = rest[self.socket.send(rest):]
 
     def read_response(self, xid: int, name: str) -> tuple[Any, ...]:
         while (header := (frame := self.read_frame()).numbers("iqi"))[0] == -1:
