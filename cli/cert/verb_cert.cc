@@ -114,7 +114,7 @@ void WarnOfRenewal(const Context& context, const CertArgs& args, const std::stri
          absl::StrCat("to keep the shorter one, repeat this with --days ", former.days));
   }
   struct stat status {};
-  if (stat(file.c_str(), &status) != 0 || status.st_uid == former.owner) return;
+  if (stat(file.c_str(), &status) != 0 || status.st_uid == former.owner || former.owner == 0) return;
   Warn(context, absl::StrCat("user ", former.owner, " owned ", Escaped(file), ", and cannot read it any more"),
        "give it back: " + QuotedLine({"chown", std::to_string(former.owner), file}));
 }
