@@ -69,7 +69,7 @@ constexpr Meaning kMeanings[] = {
     {v1::BAD_SEQUENCER, StatusCode::kInvalidArgument, "bad_sequencer", "is named by a sequencer that this cell never issued",
      "reject the request, or check it with the cell that issued it"},
     {v1::PERMISSION_DENIED, StatusCode::kPermissionDenied, "permission_denied", "denies this operation to this principal",
-     "use another principal, or have one that may read the node or its directory run 'bramah acl' on it"},
+     "use another principal, or have one that may read the node or its directory show their ACLs with 'bramah acl'"},
     {v1::TAKEOVER_REFUSED, StatusCode::kPermissionDenied, "takeover_refused",
      "refused the takeover: the token belongs to another principal", "use a token of this principal"},
     {v1::NOT_WRITABLE, StatusCode::kFailedPrecondition, "not_writable", "was opened for reading only", "open it with `write`"},
