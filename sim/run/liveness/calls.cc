@@ -236,16 +236,16 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
   const Duration log = (wait.passes + (wait.lease > 0 ? 1 : 0)) * wait.log + BytesTime(plan);  // a lapse is an entry, too
   wait.stalled += stalled_;
-  Duration overdue = world_.now() - wait.since - (wait.find + log + wait.lease + wait.opening);
+  const Duration overdue = world_.now() - wait.since - (wait.find + log + wait.lease + wait.opening);
   if (overdue <= 0) return reporter_->Judged(checker);
+  const Duration queued = wait.moved_at - wait.since;
   const std::pair<Duration, std::string_view> allowances[] = {
-      {wait.moved_at - wait.since, "a call waits behind older requests, which are answered"},
-      {wait.stalled, kCommitsNothing},
+      {queued, "a call waits behind older requests, which are answered"},
+      {queued + wait.stalled, kCommitsNothing},
       {wait.places_lost * kSecond, "a slow link makes the client reconnect while its call waits for the rate limit"},
       {MovedNameTime(world_, client), kDialsFormerAddress}};
   for (const auto& [time, reason] : allowances) {
-    overdue -= time;
-    if (overdue <= 0) return reporter_->NotJudged(checker, reason);
+    if (overdue <= time) return reporter_->NotJudged(checker, reason);
   }
   reporter_->Judged(checker);
   const Wait late = std::exchange(wait, Wait());

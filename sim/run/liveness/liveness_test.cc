@@ -493,5 +493,21 @@ TEST_F(LivenessTest, AZooKeeperClientThatReachesTheLeaderNeedsAResponse) {
   EXPECT_TRUE(WatchUntil(40 * kSecond).starts_with("the ZooKeeper client c1"));
 }
 
+// The followers hear no entries from second 11 to second 13.
+TEST_F(LivenessTest, AZooKeeperClientWaitsLongerOnlyWhileNothingCommits) {
+  const auto hears = [this](ProcessId, const Message& message) {
+    const auto* const append = message.As<v1::AppendRequest>();
+    const bool stalls = world_->now() >= 11 * kSecond && world_->now() < 13 * kSecond;
+    return message.kind != MessageKind::kZkSegment && !(stalls && append != nullptr && !append->entries().empty());
+  };
+  Run(kSecond, hears, R"(
+    operation { kind: SET client: "c1" at_ns: 11000000000 path: "/a" }
+    operation { kind: ZK_READ client: "c1" at_ns: 11000000000 path: "/z" })");
+  EXPECT_TRUE(WatchUntil(40 * kSecond).starts_with("the ZooKeeper client c1"));
+  const Duration extension = world_->now() - 11 * kSecond - ZooKeeperConnectTime(*world_, 3);
+  EXPECT_GT(extension, 2 * kSecond);
+  EXPECT_LT(extension, 4 * kSecond);
+}
+
 }  // namespace
 }  // namespace bramah::sim
