@@ -24,6 +24,12 @@ Timing TimingOf(const v1::Plan& plan) {
   return timing;
 }
 
+Duration StallOf(const v1::Plan& plan, uint32_t number) {
+  const Duration stall = std::clamp<Duration>(TimingOf(plan).margin * 2 / 5, 2 * kMillisecond, 2 * kSecond);
+  const Duration lease = ChosenLeaseOf(plan, number);
+  return lease == 0 ? stall : std::min(stall, lease / 4);
+}
+
 TightLimits LimitsOf(const v1::Plan& plan) {
   const auto below = [](uint32_t knob, uint32_t usual) { return knob < usual ? knob : 0; };
   const v1::Knobs& knobs = plan.knobs();

@@ -23,6 +23,9 @@ struct Timing {
 };
 Timing TimingOf(const v1::Plan& plan);
 
+// How long client `number` waits for a silent server.
+Duration StallOf(const v1::Plan& plan, uint32_t number);
+
 // The knobs of these names, or 0 if a knob is no tighter than its default, which no plan reaches.
 struct TightLimits {
   uint32_t clients_max;

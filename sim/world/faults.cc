@@ -5,6 +5,7 @@
 #include "sim/disk/bit_flip.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
+#include "sim/plan/timing.h"
 #include "sim/plan/trigger_names.h"
 #include "sim/world/world.h"
 
@@ -330,17 +331,19 @@ void World::Pretend(Host& host, ProcessId other, int sign) {
   if (sign > 0) HangUp(host);
 }
 
-// A client notices a stranger only if its own cell answers within twice the stranger's time. That is a limit of the product, so
-// only a plan at full strength misleads a client whose own cell is farther away.
+// A client notices a stranger only if its own cell answers within twice the stranger's time, or within an eighth of the client's
+// stall time. That is a limit of the product, so only a plan at full strength misleads a client whose own cell is farther away.
 void World::Mislead(const v1::Fault& fault, ProcessId from, ProcessId replica, int sign) {
+  if (IsReplica(from) || fault.drill() || plan_.full_strength()) return links_.Mistake(from, replica, sign);
   const RegionMap& regions = links_.regions();
-  const Duration patience = 2 * (regions.Delay(from, replica) + plan_.network().delay_min_ns());
+  const Duration strangers_round_trip = 2 * (regions.Delay(from, replica) + plan_.network().delay_min_ns());
+  const Duration patience = std::max(2 * strangers_round_trip, StallOf(plan_, from - replicas() + 1) / 8);
   bool is_far = false;
   for (ProcessId own = 0; own < replicas(); ++own) {
     const Duration delay = regions.Delay(from, own);
-    is_far = is_far || (delay > 0 && delay + plan_.network().delay_max_ns() > patience);
+    is_far = is_far || (delay > 0 && 2 * (delay + plan_.network().delay_max_ns()) > patience);
   }
-  if (!is_far || IsReplica(from) || fault.drill() || plan_.full_strength()) return links_.Mistake(from, replica, sign);
+  if (!is_far) return links_.Mistake(from, replica, sign);
   if (sign > 0) Notify(&Observer::Weakened, "STRANGER spared " + hosts_[from]->name + ", whose own cell is much farther away");
 }
 
