@@ -1,4 +1,4 @@
-// Budget: how a replica divides its volume, so that its own files never fill it [ST-19]. All values are bytes.
+// Budget: how a replica divides its volume, so that its own files never fill it [ST-19]. All sizes are bytes.
 //
 // Of 64 parts, two copies of the largest state take 33: a start may have to rewrite a snapshot, which may be a leader's. The
 // snapshot before it takes up to 16.5, and leaves the log 8 or more. The log takes 2 more if a backlog has to be written before
@@ -8,6 +8,8 @@
 
 #include <algorithm>
 #include <cstdint>
+
+#include "core/storage/format.h"
 
 namespace bramah::storage {
 
@@ -22,6 +24,9 @@ class Budget {
   uint64_t backlog() const { return std::min<uint64_t>(part_, 32 << 20); }
   // The state. Nodes that are made for locks may take a little more.
   uint64_t state(bool for_lock) const { return 16 * part_ + (for_lock ? part_ / 2 : 0); }
+  // The number of uncommitted writes from each port. No snapshot can replace their entries, and each may take a block of a
+  // replica's log.
+  uint64_t uncommitted_writes() const { return std::max<uint64_t>(2 * part_ / kBlockBytes, 1); }
   // With so much log a snapshot begins.
   uint64_t log_compacted() const { return 4 * part_; }
   // Beyond this a log waits for the snapshot that is under way. `snapshot`: the size of that or of the one before, if it is

@@ -552,7 +552,8 @@ void Master::Settle(MasterContext& m) {
   writes_.SetEntryBytesMax(EntryBytesMax(m.known_to_all, config_->frame_bytes_max));
   // No snapshot can replace entries that are not committed, so they would fill the volume.
   const bool awaits_followers = m.raft.AwaitsFollowers(m.ctx.now, m.raft.configuration().election_min_ns());
-  writes_.SetDiskShare(m.ctx.storage.backlogged() || awaits_followers ? 0 : m.ctx.storage.budget().part() / 2);
+  const storage::Budget& budget = m.ctx.storage.budget();
+  writes_.SetDiskShare(m.ctx.storage.backlogged() || awaits_followers ? 0 : budget.part() / 2, budget.uncommitted_writes());
   const auto would_queue = [&m](const v1::Command& command) { return m.cell.WouldQueue(command); };
   if (writes_.RetryIsDue(m.ctx.now, creations_.proposed() > 0, would_queue)) RetryHeld(m);
   waiting_.AssignRound(phase_ == Phase::kServing, [&m] { return m.raft.StartRound(m.ctx); });

@@ -56,6 +56,7 @@ WritePipeline::Held* WritePipeline::Admit(const Pending& from, const v1::Command
   Held& write = arrived_;
   write.deferred = !makes_room && (WaitsForDisk(from.bytes) || (deferred_bytes_ > 0 && from.bytes > kLightCommand));
   if (write.deferred) deferred_bytes_ += from.bytes;
+  if (write.deferred && from.bytes <= kLightCommand) ++deferred_light_;
   growth_ += from.growth;
   shares_.Begin(from.session, from.bytes);
   write.from = from;
@@ -66,17 +67,22 @@ WritePipeline::Held* WritePipeline::Admit(const Pending& from, const v1::Command
 }
 
 bool WritePipeline::WaitsForDisk(uint64_t bytes) const {
-  return disk_share_ == 0 || (bytes > kLightCommand && shares_.bytes() - deferred_bytes_ - external_bytes_ >= disk_share_);
+  if (disk_share_ == 0 || pending_.size() >= entries_share_) return true;
+  return bytes > kLightCommand && shares_.bytes() - deferred_bytes_ - external_bytes_ >= disk_share_;
 }
 
-void WritePipeline::SetDiskShare(uint64_t bytes) {
-  const bool was_closed = std::exchange(disk_share_, bytes) == 0;
-  if (deferred_bytes_ == 0 || WaitsForDisk(was_closed ? 0 : UINT64_MAX)) return;
+void WritePipeline::SetDiskShare(uint64_t bytes, uint64_t entries) {
+  disk_share_ = bytes;
+  entries_share_ = entries;
+  if (deferred_bytes_ == 0 || WaitsForDisk(deferred_light_ > 0 ? 0 : UINT64_MAX)) return;
+  uint64_t places = entries - pending_.size();
   for (Held& held : held_) {
     if (!held.deferred || WaitsForDisk(held.from.bytes)) continue;
     held.deferred = false;
     deferred_bytes_ -= held.from.bytes;
+    if (held.from.bytes <= kLightCommand) --deferred_light_;
     Wake();
+    if (--places == 0) return;
   }
 }
 

@@ -92,12 +92,13 @@ class WritePipeline {
   void SetEntryBytesMax(uint64_t bytes) {
     if (std::exchange(entry_bytes_max_, bytes) != bytes) Wake();
   }
-  // Large writes are deferred while those of their port that are on their way to the log take `bytes`. With 0, all commands are
-  // deferred but those that give something up [ST-20]. Makes a retry due if some can go on.
-  void SetDiskShare(uint64_t bytes);
+  // Large writes are deferred while those of their port that are on their way to the log take `bytes` [ST-20]. All commands but
+  // those that give something up are deferred if `bytes` is 0, and while their port has `entries` that are not applied [ST-19].
+  // Makes a retry due if some can go on.
+  void SetDiskShare(uint64_t bytes, uint64_t entries);
   // Whether a write is deferred because the share is 0.
   bool DefersForDisk() const { return disk_share_ == 0 && deferred_bytes_ > 0; }
-  bool ExternalWaitsForDisk() const { return external_bytes_ >= disk_share_; }
+  bool ExternalWaitsForDisk() const { return external_bytes_ >= disk_share_ || external_ >= entries_share_; }
   // About what the writes in flight add to the state.
   uint64_t growth() const { return growth_ + external_bytes_; }
   // Returns whether to call Retry now, and updates patient_until(). `creating`: the creation of a session is in flight.
@@ -135,10 +136,12 @@ class WritePipeline {
   bool state_changed_ = false;  // since the patient commands were last checked
   uint64_t entry_bytes_max_ = 0;
   uint64_t disk_share_ = UINT64_MAX;
+  uint64_t entries_share_ = UINT64_MAX;
   WriteShares shares_;  // of clients' commands that are held, pending or external
   uint64_t external_ = 0;
   uint64_t external_bytes_ = 0;
   uint64_t deferred_bytes_ = 0;
+  uint64_t deferred_light_ = 0;  // The number of deferred commands that are not large writes.
   uint64_t growth_ = 0;
   absl::btree_map<LogIndex, Pending> pending_;
   absl::btree_map<std::pair<SessionId, RequestSeq>, LogIndex> in_flight_;  // index 0: held

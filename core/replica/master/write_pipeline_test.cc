@@ -135,18 +135,47 @@ TEST_F(WritePipelineTest, LargeWritesWaitForTheDiskInOrderAndLightOnesOnlyWhileI
     ASSERT_NE(write, nullptr);
     writes_.Hold(std::move(*write));
   };
-  writes_.SetDiskShare(0);
+  writes_.SetDiskShare(0, 100);
   for (const uint64_t seq : {1, 2, 3}) arrive(seq, 1'000);
   arrive(4, 10);
   EXPECT_TRUE(Retry().empty());
   EXPECT_TRUE(writes_.ExternalWaitsForDisk());
-  writes_.SetDiskShare(1'000);
+  writes_.SetDiskShare(1'000, 100);
   EXPECT_TRUE(IsDue(0));
   EXPECT_EQ(Retry(), (std::vector<uint64_t>{1, 4}));
   writes_.End(writes_.TakeApplied(LogIndex(1)).value_or(From(1)));
   arrive(5, 1'000);
-  writes_.SetDiskShare(1'000);
+  writes_.SetDiskShare(1'000, 100);
   EXPECT_EQ(Retry(), std::vector<uint64_t>{2});
+}
+
+// [ST-19]
+TEST_F(WritePipelineTest, OnlySoManyWritesAreUncommittedAndTheOthersFollowInOrder) {
+  const auto arrive = [this](uint64_t seq) {
+    Held* const write = writes_.Admit({ConnId(2), seq, SessionId(seq), RequestSeq(seq), 0, 10}, command_);
+    ASSERT_NE(write, nullptr);
+    writes_.Hold(std::move(*write));
+  };
+  writes_.SetDiskShare(0, 2);
+  for (const uint64_t seq : {1, 2, 3}) arrive(seq);
+  writes_.SetDiskShare(1'000, 2);
+  EXPECT_EQ(Retry(), (std::vector<uint64_t>{1, 2}));
+  arrive(4);
+  writes_.SetDiskShare(1'000, 2);
+  EXPECT_TRUE(Retry().empty());
+  writes_.End(writes_.TakeApplied(LogIndex(1)).value_or(From(1)));
+  writes_.SetDiskShare(1'000, 2);
+  EXPECT_EQ(Retry(), std::vector<uint64_t>{3});
+}
+
+TEST_F(WritePipelineTest, ZooKeepersUncommittedWritesAreCountedSeparately) {
+  writes_.SetDiskShare(1'000, 2);
+  writes_.BeginExternal(SessionId(1), 10);
+  EXPECT_FALSE(writes_.ExternalWaitsForDisk());
+  writes_.BeginExternal(SessionId(1), 10);
+  EXPECT_TRUE(writes_.ExternalWaitsForDisk());
+  writes_.EndExternal(SessionId(1), 10);
+  EXPECT_FALSE(writes_.ExternalWaitsForDisk());
 }
 
 }  // namespace
