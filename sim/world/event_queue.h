@@ -3,6 +3,7 @@
 #ifndef BRAMAH_SIM_WORLD_EVENT_QUEUE_H_
 #define BRAMAH_SIM_WORLD_EVENT_QUEUE_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <vector>
 

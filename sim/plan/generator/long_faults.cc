@@ -8,6 +8,7 @@
 #include "sim/plan/generator/settings.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/quorums.h"
+#include "sim/plan/timing.h"
 
 namespace bramah::sim {
 namespace {
