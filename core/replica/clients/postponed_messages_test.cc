@@ -54,6 +54,16 @@ TEST_F(PostponedMessagesTest, GoElsewhereWhenNobodyIsElected) {
   EXPECT_EQ(Told(), "nobody");
 }
 
+TEST(PostponedMessagesWithShortLease, GoElsewhereBeforeTheLeaseIsUsedUp) {
+  LoneServer server(3, /*clock_trusted=*/true, [](ServerConfig& config) { config.bootstrap.set_lease_ns(2 * kElectionMin); });
+  const ConnId client = server.Connect();
+  server.Send(client, LoneServer::CreateOf(1));
+  EXPECT_TRUE(server.Take<v1::CreateSessionReply>(client).empty());
+  server.Run(kElectionMin);
+  server.Connect();  // The wait is checked at each step.
+  EXPECT_EQ(server.Take<v1::CreateSessionReply>(client).size(), 1u);
+}
+
 TEST_F(PostponedMessagesTest, AClientThatSendsOnlyRequestsGoesElsewhereToo) {
   server_.Run(kElectionMin / 2);
   v1::Request request;
