@@ -128,39 +128,39 @@ TEST_F(WritePipelineTest, MisuseFailsAnAssertion) {
   SetCheckHandler(previous);
 }
 
-// [ST-20]
-TEST_F(WritePipelineTest, LargeWritesWaitForTheDiskInOrderAndLightOnesOnlyWhileItIsCongested) {
-  const auto arrive = [this](uint64_t seq, uint64_t bytes) {
+class DiskShareTest : public WritePipelineTest {
+ protected:
+  // A write of this size arrives, from a session of its own.
+  void Arrive(uint64_t seq, uint64_t bytes) {
     Held* const write = writes_.Admit({ConnId(2), seq, SessionId(seq), RequestSeq(seq), 0, bytes}, command_);
     ASSERT_NE(write, nullptr);
     writes_.Hold(std::move(*write));
-  };
+  }
+};
+
+// [ST-20]
+TEST_F(DiskShareTest, LargeWritesWaitForTheDiskInOrderAndLightOnesOnlyWhileItIsCongested) {
   writes_.SetDiskShare(0, 100);
-  for (const uint64_t seq : {1, 2, 3}) arrive(seq, 1'000);
-  arrive(4, 10);
+  for (const uint64_t seq : {1, 2, 3}) Arrive(seq, 1'000);
+  Arrive(4, 10);
   EXPECT_TRUE(Retry().empty());
   EXPECT_TRUE(writes_.ExternalWaitsForDisk());
   writes_.SetDiskShare(1'000, 100);
   EXPECT_TRUE(IsDue(0));
   EXPECT_EQ(Retry(), (std::vector<uint64_t>{1, 4}));
   writes_.End(writes_.TakeApplied(LogIndex(1)).value_or(From(1)));
-  arrive(5, 1'000);
+  Arrive(5, 1'000);
   writes_.SetDiskShare(1'000, 100);
   EXPECT_EQ(Retry(), std::vector<uint64_t>{2});
 }
 
 // [ST-19]
-TEST_F(WritePipelineTest, OnlySoManyWritesAreUncommittedAndTheOthersFollowInOrder) {
-  const auto arrive = [this](uint64_t seq) {
-    Held* const write = writes_.Admit({ConnId(2), seq, SessionId(seq), RequestSeq(seq), 0, 10}, command_);
-    ASSERT_NE(write, nullptr);
-    writes_.Hold(std::move(*write));
-  };
+TEST_F(DiskShareTest, OnlySoManyWritesAreUncommittedAndTheOthersFollowInOrder) {
   writes_.SetDiskShare(0, 2);
-  for (const uint64_t seq : {1, 2, 3}) arrive(seq);
+  for (const uint64_t seq : {1, 2, 3}) Arrive(seq, 10);
   writes_.SetDiskShare(1'000, 2);
   EXPECT_EQ(Retry(), (std::vector<uint64_t>{1, 2}));
-  arrive(4);
+  Arrive(4, 10);
   writes_.SetDiskShare(1'000, 2);
   EXPECT_TRUE(Retry().empty());
   writes_.End(writes_.TakeApplied(LogIndex(1)).value_or(From(1)));
@@ -168,7 +168,7 @@ TEST_F(WritePipelineTest, OnlySoManyWritesAreUncommittedAndTheOthersFollowInOrde
   EXPECT_EQ(Retry(), std::vector<uint64_t>{3});
 }
 
-TEST_F(WritePipelineTest, ZooKeepersUncommittedWritesAreCountedSeparately) {
+TEST_F(DiskShareTest, ZooKeepersUncommittedWritesAreCountedSeparately) {
   writes_.SetDiskShare(1'000, 2);
   writes_.BeginExternal(SessionId(1), 10);
   EXPECT_FALSE(writes_.ExternalWaitsForDisk());
