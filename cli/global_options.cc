@@ -10,12 +10,12 @@
 #include <string_view>
 #include <utility>
 
-#include "bramah/internal/command_line/option_types.h"
-#include "bramah/internal/command_line/text.h"
 #include "core/api/path.h"
 #include "core/base/edit_distance.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/base/words.h"
+#include "ui/terminal/option_types.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {
@@ -53,7 +53,7 @@ std::string SetEndpoints(const std::string& text, std::vector<std::string>& endp
 
 std::string SetPrincipal(const std::string& name, Context& context) {
   if (name.size() > kComponentBytesMax) return "longer than 255 bytes";
-  if (!IsUtf8(name)) return "the principal is not UTF-8";
+  if (!ui::IsUtf8(name)) return "the principal is not UTF-8";
   context.principal = name;
   context.principal_given = true;
   return "";

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

@@ -14,15 +14,15 @@
 #include "CLI/App.hpp"
 #include "CLI/Config.hpp"
 #include "CLI/Formatter.hpp"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/interrupt.h"
-#include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
 #include "cli/client/library.h"
 #include "cli/global_options.h"
 #include "cli/misuse.h"
 #include "cli/subcommands.h"
 #include "google/protobuf/stubs/common.h"
+#include "ui/terminal/context.h"
+#include "ui/terminal/interrupt.h"
+#include "ui/terminal/text.h"
 
 #if GOOGLE_PROTOBUF_VERSION >= 4022000
 #include "absl/log/globals.h"
@@ -192,7 +192,7 @@ int Main(int argc, char** argv) {
 }  // namespace bramah::cli
 
 int main(int argc, char** argv) {
-  bramah::cli::EndOnSignalsIfFirstProcess();
+  bramah::ui::EndOnSignalsIfFirstProcess();
 #if GOOGLE_PROTOBUF_VERSION >= 4022000
   absl::SetMinLogLevel(absl::LogSeverityAtLeast::kFatal);  // see core/wire/protobuf_log.h
 #endif

@@ -7,8 +7,8 @@
 
 #include "CLI/Config.hpp"
 #include "CLI/Formatter.hpp"
-#include "bramah/internal/command_line/help_format.h"
-#include "bramah/internal/command_line/option_types.h"
+#include "ui/terminal/help_format.h"
+#include "ui/terminal/option_types.h"
 
 namespace bramah::cli {
 namespace {

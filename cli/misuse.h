@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
 #include "core/base/problem.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

@@ -3,7 +3,6 @@
 #include <initializer_list>
 #include <string>
 
-#include "bramah/internal/command_line/option_types.h"
 #include "cli/admin/verbs.h"
 #include "cli/bench/verbs.h"
 #include "cli/cert/verbs.h"
@@ -17,9 +16,9 @@
 #include "cli/mirror/verbs.h"
 #include "cli/proxy/verbs.h"
 #include "cli/server/verbs.h"
-#include "cli/sim/verbs.h"
 #include "cli/verbs.h"
 #include "cli/znode/verbs.h"
+#include "ui/terminal/option_types.h"
 
 namespace bramah::cli {
 namespace {

@@ -15,10 +15,10 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/misuse.h"
 #include "cli/testing/option_table.h"
 #include "gtest/gtest.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

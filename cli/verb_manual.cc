@@ -6,10 +6,10 @@
 #include <string>
 #include <system_error>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/output_file.h"
 #include "cli/manual.h"
 #include "cli/verbs.h"
+#include "ui/terminal/context.h"
+#include "ui/terminal/output_file.h"
 
 namespace bramah::cli {
 namespace {

@@ -1,13 +1,14 @@
-// `manual`: manual pages and shell completions.
+// `manual`: manual pages and shell completions. `sim`: the simulator.
 #ifndef BRAMAH_CLI_VERBS_H_
 #define BRAMAH_CLI_VERBS_H_
 
-#include "bramah/internal/command_line/context.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 
-// Adds the subcommand to `app`, which `context` must outlive.
+// Each adds its subcommand to `app`, which `context` must outlive.
 void AddManualVerb(CLI::App& app, Context& context);
+void AddSimVerbs(CLI::App& app, Context& context);
 
 }  // namespace bramah::cli
 

@@ -9,7 +9,6 @@
 #include "absl/strings/str_split.h"
 #include "asio/executor_work_guard.hpp"
 #include "asio/io_context.hpp"
-#include "bramah/internal/command_line/text.h"
 #include "cli/base/wildcard.h"
 #include "cli/client/cell_status.h"
 #include "cli/client/cell_survey.h"
@@ -17,6 +16,7 @@
 #include "net_real/base/endpoint.h"
 #include "net_real/base/input.h"
 #include "net_real/transport/lookup.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

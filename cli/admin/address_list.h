@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
 #include "net_real/query/status.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

@@ -2,8 +2,8 @@
 
 #include <cstdio>
 
-#include "bramah/internal/command_line/text.h"
 #include "net_real/base/clock.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "bramah/internal/command_line/context.h"
 #include "cli/client/session.h"
 #include "core/admin/procedure.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

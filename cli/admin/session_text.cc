@@ -2,9 +2,9 @@
 
 #include <cstdio>
 
-#include "bramah/internal/command_line/text.h"
 #include "cli/base/zookeeper_text.h"
 #include "core/base/time.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

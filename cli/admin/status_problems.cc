@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <string>
 
-#include "bramah/internal/command_line/text.h"
 #include "cli/base/standing_text.h"
 #include "cli/cert/tls_text.h"
 #include "core/base/problem.h"
 #include "net_real/tls/tls_directory.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

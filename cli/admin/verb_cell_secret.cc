@@ -3,14 +3,14 @@
 #include <cstdio>
 #include <optional>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
 #include "cli/admin/run_procedure.h"
 #include "cli/admin/session_list.h"
 #include "cli/admin/verbs.h"
 #include "cli/client/session.h"
 #include "core/wire/wire.pb.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
 
 namespace bramah::cli {
 namespace {

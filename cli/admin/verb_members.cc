@@ -8,9 +8,6 @@
 #include <utility>
 
 #include "absl/functional/function_ref.h"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/admin/address_list.h"
 #include "cli/admin/run_procedure.h"
 #include "cli/admin/verbs.h"
@@ -23,6 +20,9 @@
 #include "net_real/base/endpoint.h"
 #include "net_real/query/status.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "absl/strings/str_join.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/admin/address_list.h"
 #include "cli/admin/run_procedure.h"
 #include "cli/admin/verbs.h"
@@ -20,6 +19,7 @@
 #include "net_real/base/endpoint.h"
 #include "net_real/query/status.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

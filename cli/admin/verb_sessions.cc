@@ -5,9 +5,6 @@
 #include <optional>
 #include <string>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/admin/run_procedure.h"
 #include "cli/admin/session_list.h"
 #include "cli/admin/session_text.h"
@@ -15,6 +12,9 @@
 #include "cli/client/session.h"
 #include "core/wire/wire.pb.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

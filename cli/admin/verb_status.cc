@@ -5,9 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/admin/session_text.h"
 #include "cli/admin/status_problems.h"
 #include "cli/admin/verbs.h"
@@ -18,6 +15,9 @@
 #include "cli/client/library.h"
 #include "core/base/time_text.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

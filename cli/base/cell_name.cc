@@ -1,7 +1,7 @@
 #include "cli/base/cell_name.h"
 
-#include "bramah/internal/command_line/text.h"
 #include "core/api/path.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 

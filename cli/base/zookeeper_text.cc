@@ -1,7 +1,7 @@
 #include "cli/base/zookeeper_text.h"
 
 #include "absl/strings/str_cat.h"
-#include "bramah/internal/command_line/text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 

@@ -7,10 +7,10 @@
 #include <memory>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
 #include "cli/client/session.h"
 #include "core/wire/wire.pb.h"
 #include "net_real/client.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

@@ -10,9 +10,6 @@
 #include <vector>
 
 #include "asio/io_context.hpp"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/bench/repeater.h"
 #include "cli/bench/verbs.h"
 #include "cli/bench/workloads.h"
@@ -22,6 +19,9 @@
 #include "net_real/base/clock.h"
 #include "net_real/base/limits.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
 #include "cli/bench/repeater.h"
 #include "cli/client/session.h"
 #include "cli/lock/hold.h"
 #include "core/base/time.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

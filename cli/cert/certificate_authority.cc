@@ -14,14 +14,14 @@
 #include <utility>
 #include <vector>
 
-#include "bramah/internal/command_line/output_file.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/cert/certificate_text.h"
 #include "net_real/base/input.h"
 #include "net_real/base/words.h"
 #include "net_real/tls/certificate.h"
 #include "net_real/tls/new_certificate.h"
 #include "net_real/tls/pem.h"
+#include "ui/terminal/output_file.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -8,9 +8,9 @@
 #include <set>
 #include <utility>
 
-#include "bramah/internal/command_line/text.h"
 #include "cli/base/zookeeper_text.h"
 #include "cli/cert/tls_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -7,11 +7,11 @@
 #include <ctime>
 #include <vector>
 
-#include "bramah/internal/command_line/text.h"
 #include "cli/cert/tls_text.h"
 #include "net_real/tls/certificate.h"
 #include "net_real/tls/openssl_ptr.h"
 #include "net_real/tls/tls_identity.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -5,8 +5,8 @@
 #include <map>
 #include <utility>
 
-#include "bramah/internal/command_line/text.h"
 #include "cli/cert/certificate_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

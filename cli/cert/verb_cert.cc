@@ -12,10 +12,6 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/shell_word.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/base/cell_name.h"
 #include "cli/cert/certificate_authority.h"
 #include "cli/cert/certificate_text.h"
@@ -26,6 +22,10 @@
 #include "net_real/tls/tls_identity.h"
 #include "net_real/tls/tls_name.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/shell_word.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

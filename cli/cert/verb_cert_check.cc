@@ -5,15 +5,15 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/cert/certificate_check.h"
 #include "cli/cert/tls_text.h"
 #include "cli/cert/verbs.h"
 #include "cli/client/cell_status.h"
 #include "cli/client/cell_survey.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "bramah/internal/command_line/text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

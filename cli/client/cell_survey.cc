@@ -6,10 +6,10 @@
 #include <tuple>
 #include <utility>
 
-#include "bramah/internal/command_line/text.h"
 #include "cli/base/standing_text.h"
 #include "net_real/base/clock.h"
 #include "net_real/base/endpoint.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
 #include "cli/client/cell_status.h"
 #include "core/base/problem.h"
 #include "core/wire/wire.pb.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

@@ -6,9 +6,9 @@
 #include "bramah/explanation.h"
 #include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/client/unreached.h"
-#include "bramah/internal/command_line/text.h"
 #include "core/api/sequencer.h"
 #include "net_real/base/words.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {
@@ -137,7 +137,7 @@ absl::Status CheckGlobals(const Context& context, const std::string& cell) {
     return StatusWith(absl::StatusCode::kInvalidArgument, "no_endpoints", "no endpoints are configured",
                       "pass endpoints, or set BRAMAH_ENDPOINTS");
   }
-  if (!IsUtf8(context.principal)) {  // no server could read it
+  if (!ui::IsUtf8(context.principal)) {  // no server could read it
     return StatusWith(absl::StatusCode::kInvalidArgument, "bad_principal",
                       "the principal '" + Escaped(context.principal) + "' is not UTF-8",
                       "set --principal or BRAMAH_PRINCIPAL to valid UTF-8");

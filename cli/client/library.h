@@ -8,8 +8,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "bramah/client.h"
-#include "bramah/internal/command_line/context.h"
 #include "core/api/path.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

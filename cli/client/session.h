@@ -9,12 +9,12 @@
 #include <string>
 
 #include "bramah/internal/client/unreached.h"
-#include "bramah/internal/command_line/context.h"
 #include "cli/client/library.h"
 #include "cli/client/token_file.h"
 #include "core/api/path.h"
 #include "core/wire/wire.pb.h"
 #include "net_real/client.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

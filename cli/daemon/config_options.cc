@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/option_types.h"
-#include "bramah/internal/command_line/text.h"
 #include "core/base/edit_distance.h"
 #include "net_real/base/input.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/option_types.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

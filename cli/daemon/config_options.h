@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
 #include "cli/daemon/config_text.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

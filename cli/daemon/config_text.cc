@@ -7,8 +7,8 @@
 #include "CLI/App.hpp"
 #include "CLI/Config.hpp"
 #include "absl/strings/str_replace.h"
-#include "bramah/internal/command_line/text.h"
 #include "net_real/base/words.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

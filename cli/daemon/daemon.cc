@@ -7,13 +7,13 @@
 #include <ctime>
 #include <utility>
 
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
 #include "cli/daemon/allocator.h"
 #include "cli/daemon/health.h"
 #include "cli/daemon/readiness.h"
 #include "net_real/base/clock.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 

@@ -11,11 +11,11 @@
 
 #include "absl/time/clock.h"
 #include "absl/time/time.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "net_real/base/clock.h"
 #include "spdlog/async.h"
 #include "spdlog/sinks/base_sink.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 

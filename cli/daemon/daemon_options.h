@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
-#include "bramah/internal/command_line/context.h"
 #include "cli/daemon/daemon_log.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

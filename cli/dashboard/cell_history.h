@@ -27,7 +27,7 @@ class CellHistory {
   void Add(Time now, absl::Time wall, CellSurvey survey);
   // The number of the first event that is new, for the next status request to `endpoint`.
   uint64_t NextEventOf(const std::string& endpoint) const;
-  // "headline", "level", "problems", "replicas", "lanes" and "events" of LiveData in bramah/internal/pages/web/types.d.ts.
+  // "headline", "level", "problems", "replicas", "lanes" and "events" of LiveData in ui/pages/web/types.d.ts.
   nlohmann::ordered_json Json(Time now) const;
 
  private:

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/text.h"
 #include "core/base/time.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 

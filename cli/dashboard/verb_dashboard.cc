@@ -11,8 +11,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/time/clock.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/pages/page.h"
 #include "cli/client/library.h"
 #include "cli/dashboard/cell_history.h"
 #include "cli/dashboard/master_poller.h"
@@ -20,6 +18,8 @@
 #include "cli/dashboard/verbs.h"
 #include "cli/process/loop.h"
 #include "net_real/base/clock.h"
+#include "ui/pages/page.h"
+#include "ui/terminal/json_text.h"
 
 namespace bramah::cli {
 namespace {

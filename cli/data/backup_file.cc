@@ -3,10 +3,10 @@
 #include <cstddef>
 #include <new>
 
-#include "bramah/internal/command_line/text.h"
 #include "core/base/problem.h"
 #include "core/storage/format.h"
 #include "net_real/base/input.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

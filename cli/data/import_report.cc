@@ -5,10 +5,10 @@
 #include <optional>
 
 #include "absl/strings/str_cat.h"
-#include "bramah/internal/command_line/shell_word.h"
-#include "bramah/internal/command_line/text.h"
 #include "core/zk/protocol.h"
 #include "net_real/server_options.h"
+#include "ui/terminal/shell_word.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -7,9 +7,9 @@
 #include <system_error>
 
 #include "absl/strings/ascii.h"
-#include "bramah/internal/command_line/output_file.h"
 #include "core/backup/backup.h"
 #include "net_real/base/input.h"
+#include "ui/terminal/output_file.h"
 
 namespace bramah::cli {
 namespace {

@@ -2,11 +2,11 @@
 
 #include <cstdio>
 
-#include "bramah/internal/command_line/text.h"
 #include "cli/client/seat.h"
 #include "core/base/time.h"
 #include "core/base/time_text.h"
 #include "core/wire/wire.pb.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

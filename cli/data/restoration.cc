@@ -14,9 +14,6 @@
 #include <utility>
 #include <vector>
 
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/shell_word.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/base/cell_name.h"
 #include "cli/base/wildcard.h"
 #include "cli/client/cell_status.h"
@@ -29,6 +26,9 @@
 #include "net_real/disk/file_batch.h"
 #include "net_real/server_options.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/shell_word.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -15,10 +15,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/output_file.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/base/cell_name.h"
 #include "cli/data/import_report.h"
 #include "cli/data/verbs.h"
@@ -29,6 +25,10 @@
 #include "core/zk/import/importer.h"
 #include "net_real/server_options.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/output_file.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

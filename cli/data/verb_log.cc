@@ -8,9 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/data/log_entry.h"
 #include "cli/data/verbs.h"
 #include "core/base/time.h"
@@ -20,6 +17,9 @@
 #include "net_real/base/clock.h"
 #include "net_real/disk/stored_files.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -12,10 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/output_file.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/client/cell_status.h"
 #include "cli/client/session.h"
 #include "cli/data/backup_file.h"
@@ -27,6 +23,10 @@
 #include "net_real/disk/stored_files.h"
 #include "net_real/query/state_reader.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/output_file.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

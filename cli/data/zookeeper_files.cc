@@ -14,9 +14,9 @@
 #include <utility>
 
 #include "absl/strings/numbers.h"
-#include "bramah/internal/command_line/text.h"
 #include "core/zk/jute.h"
 #include "net_real/base/input.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

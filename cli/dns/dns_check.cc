@@ -4,10 +4,10 @@
 #include <map>
 #include <vector>
 
-#include "bramah/internal/command_line/json_text.h"
 #include "bramah/tree_cache.h"
 #include "cli/client/library.h"
 #include "net_real/base/input.h"
+#include "ui/terminal/json_text.h"
 
 namespace bramah::cli {
 namespace {

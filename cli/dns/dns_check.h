@@ -5,9 +5,9 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/text.h"
-#include "cli/dns/zone/records.h"
+#include "services/dns/zone/records.h"
+#include "ui/terminal/context.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 

@@ -11,9 +11,9 @@
 
 #include "asio/io_context.hpp"
 #include "asio/ip/udp.hpp"
-#include "cli/dns/zone/response.h"
 #include "net_real/base/failure.h"
 #include "net_real/transport/listener.h"
+#include "services/dns/zone/response.h"
 
 namespace bramah::dns {
 

@@ -12,12 +12,12 @@
 #include "cli/dns/dns_check.h"
 #include "cli/dns/dns_port.h"
 #include "cli/dns/verbs.h"
-#include "cli/dns/zone_follower.h"
 #include "cli/process/loop.h"
 #include "net_real/base/clock.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/base/words.h"
 #include "nlohmann/json.hpp"
+#include "services/dns/zone_follower.h"
 
 namespace bramah::cli {
 namespace {

@@ -1,7 +1,7 @@
 // `dns` in a program that was built on a system without ldns.
 #include "CLI/App.hpp"
-#include "bramah/internal/command_line/context.h"
 #include "cli/dns/verbs.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

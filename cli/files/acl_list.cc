@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
-#include "bramah/internal/command_line/text.h"
 #include "net_real/base/words.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

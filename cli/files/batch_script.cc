@@ -4,8 +4,8 @@
 #include <array>
 #include <utility>
 
-#include "bramah/internal/command_line/shell_word.h"
-#include "bramah/internal/command_line/text.h"
+#include "ui/terminal/shell_word.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 

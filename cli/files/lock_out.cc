@@ -1,9 +1,9 @@
 #include "cli/files/lock_out.h"
 
-#include "bramah/internal/command_line/text.h"
 #include "cli/files/acl_list.h"
 #include "core/api/path.h"
 #include "core/lock/acl.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "bramah/client.h"
-#include "bramah/internal/command_line/context.h"
 #include "cli/files/acl_reader.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

@@ -9,16 +9,16 @@
 
 #include "absl/strings/str_join.h"
 #include "bramah/handle.h"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/shell_word.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/client/library.h"
 #include "cli/files/acl_reader.h"
 #include "cli/files/lock_out.h"
 #include "cli/files/verbs.h"
 #include "core/api/path.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/shell_word.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {
@@ -146,7 +146,7 @@ int RunAcl(const Context& context, const AclArgs& args) {
   if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
   for (const std::string* acl : {&args.acl.read, &args.acl.write, &args.acl.change}) {
     if (acl->empty() || IsCellName(*acl)) continue;
-    return Report(context, {net_real::kExitUsage, IsUtf8(*acl) ? "bad_path" : "usage",
+    return Report(context, {net_real::kExitUsage, ui::IsUtf8(*acl) ? "bad_path" : "usage",
                             "'" + Escaped(*acl) + "' is not a valid ACL name",
                             "pass only NAME of the file /ls/<cell>/acl/NAME: 1 to 255 bytes of UTF-8, not '.' or '..'"});
   }

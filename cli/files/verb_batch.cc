@@ -9,8 +9,6 @@
 
 #include "bramah/batch.h"
 #include "bramah/handle.h"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
 #include "cli/client/library.h"
 #include "cli/files/acl_list.h"
 #include "cli/files/batch_script.h"
@@ -18,6 +16,8 @@
 #include "cli/files/verbs.h"
 #include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
 
 namespace bramah::cli {
 namespace {

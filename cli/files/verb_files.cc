@@ -10,9 +10,6 @@
 #include "bramah/batch.h"
 #include "bramah/handle.h"
 #include "bramah/internal/client/outcome_status.h"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "bramah/recipes.h"
 #include "cli/client/library.h"
 #include "cli/files/acl_list.h"
@@ -23,6 +20,9 @@
 #include "core/lock/acl.h"
 #include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {
@@ -54,7 +54,7 @@ using Work = int (*)(const Context&, const FileArgs&, const std::string& name, S
 void Print(const ordered_json& json) { std::printf("%s\n", JsonText(json, 2).c_str()); }
 
 void SetBytes(ordered_json& json, const std::string& bytes) {
-  const bool text = IsUtf8(bytes);
+  const bool text = ui::IsUtf8(bytes);
   json["encoding"] = text ? "utf-8" : "base64";
   json["contents"] = text ? bytes : Base64(bytes);
 }

@@ -7,13 +7,13 @@
 #include "asio/io_context.hpp"
 #include "asio/post.hpp"
 #include "bramah/handle.h"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
 #include "cli/client/library.h"
 #include "cli/files/verbs.h"
 #include "cli/process/loop.h"
 #include "core/base/problem.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
 
 namespace bramah::cli {
 namespace {

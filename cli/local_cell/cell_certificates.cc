@@ -10,12 +10,12 @@
 #include <system_error>
 #include <vector>
 
-#include "bramah/internal/command_line/output_file.h"
 #include "cli/cert/certificate_authority.h"
 #include "net_real/base/input.h"
 #include "net_real/base/words.h"
 #include "net_real/tls/certificate.h"
 #include "net_real/tls/tls_name.h"
+#include "ui/terminal/output_file.h"
 
 namespace bramah::cli {
 namespace {

@@ -11,15 +11,15 @@
 #include <filesystem>
 #include <utility>
 
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/output_file.h"
-#include "bramah/internal/command_line/shell_word.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/local_cell/free_endpoints.h"
 #include "core/api/path.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/output_file.h"
+#include "ui/terminal/shell_word.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -12,11 +12,8 @@
 #include <optional>
 #include <utility>
 
-#include "asio/io_context.hpp"
 #include "absl/strings/str_join.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/shell_word.h"
-#include "bramah/internal/command_line/text.h"
+#include "asio/io_context.hpp"
 #include "cli/client/cell_status.h"
 #include "cli/local_cell/cell_certificates.h"
 #include "cli/local_cell/cell_directory.h"
@@ -26,6 +23,9 @@
 #include "cli/process/loop.h"
 #include "cli/server/partition.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/shell_word.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

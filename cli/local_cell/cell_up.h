@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "bramah/internal/command_line/context.h"
 #include "cli/local_cell/replica_processes.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

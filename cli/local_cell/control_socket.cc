@@ -15,8 +15,8 @@
 #include "asio/read.hpp"
 #include "asio/read_until.hpp"
 #include "asio/write.hpp"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/shell_word.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/shell_word.h"
 
 namespace bramah::cli {
 namespace {

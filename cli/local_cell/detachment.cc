@@ -16,9 +16,9 @@
 #include <tuple>
 #include <utility>
 
-#include "bramah/internal/command_line/text.h"
 #include "cli/process/loop.h"
 #include "net_real/base/clock.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-#include "bramah/internal/command_line/context.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
 #include "core/base/time.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

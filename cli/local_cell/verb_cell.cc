@@ -3,14 +3,14 @@
 #include <memory>
 #include <string>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/shell_word.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/admin/verbs.h"
 #include "cli/base/cell_name.h"
 #include "cli/local_cell/cell_up.h"
 #include "cli/local_cell/local_cell.h"
 #include "cli/local_cell/verbs.h"
+#include "ui/terminal/context.h"
+#include "ui/terminal/shell_word.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -8,13 +8,13 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/client/cell_status.h"
 #include "cli/local_cell/local_cell.h"
 #include "cli/local_cell/verbs.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

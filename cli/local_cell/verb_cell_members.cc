@@ -6,9 +6,6 @@
 #include <optional>
 #include <string>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/shell_word.h"
 #include "cli/admin/run_procedure.h"
 #include "cli/client/session.h"
 #include "cli/local_cell/cell_orders.h"
@@ -17,6 +14,9 @@
 #include "core/wire/wire.pb.h"
 #include "net_real/query/status.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/shell_word.h"
 
 namespace bramah::cli {
 namespace {

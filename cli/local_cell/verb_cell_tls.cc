@@ -8,9 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/shell_word.h"
 #include "cli/cert/tls_text.h"
 #include "cli/client/cell_status.h"
 #include "cli/local_cell/local_cell.h"
@@ -19,6 +16,9 @@
 #include "net_real/query/status.h"
 #include "net_real/tls/tls_directory.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/shell_word.h"
 
 namespace bramah::cli {
 namespace {

@@ -2,7 +2,7 @@
 #ifndef BRAMAH_CLI_LOCAL_CELL_VERBS_H_
 #define BRAMAH_CLI_LOCAL_CELL_VERBS_H_
 
-#include "bramah/internal/command_line/context.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

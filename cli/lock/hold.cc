@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "bramah/explanation.h"
-#include "bramah/internal/command_line/text.h"
 #include "net_real/base/clock.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

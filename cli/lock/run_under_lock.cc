@@ -14,13 +14,13 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
-#include "bramah/internal/command_line/text.h"
-#include "cli/lock/child_guard.h"
 #include "cli/lock/watchdog.h"
 #include "cli/process/loop.h"
 #include "cli/process/process.h"
 #include "core/base/problem.h"
 #include "net_real/base/clock.h"
+#include "services/guard/child_guard.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {
@@ -238,9 +238,9 @@ class Run {
     if (ended && !AwaitsOthers(now)) return hurried_ || lease_end == 0 || now - began_at_ >= wish_.hold_at_least;
     if (!ended) FollowIfStopped(now);
     const bool overdue = holding_.session->status().late && now - continued_at_ >= kCatchUp;
-    const ChildGuard::Action action = guard_.Look(now, {lease_end != 0, lease_end, overdue});
-    if (action == ChildGuard::Action::kTerminate) Send(SIGTERM);
-    if (action == ChildGuard::Action::kKill) Kill();
+    const guard::ChildGuard::Action action = guard_.Look(now, {lease_end != 0, lease_end, overdue});
+    if (action == guard::ChildGuard::Action::kTerminate) Send(SIGTERM);
+    if (action == guard::ChildGuard::Action::kKill) Kill();
     return false;
   }
 
@@ -276,10 +276,10 @@ class Run {
   const Context& context_;
   Holding& holding_;
   const LockWish& wish_;
-  const GuardTimes times_ = GuardTimes::For(absl::ToInt64Nanoseconds(holding_.session->status().lease));
+  const guard::GuardTimes times_ = guard::GuardTimes::For(absl::ToInt64Nanoseconds(holding_.session->status().lease));
   const Duration watchdog_margin_ = times_.margin / 2;  // the guard comes first if it can
   Watchdog watchdog_;
-  ChildGuard guard_{times_};
+  guard::ChildGuard guard_{times_};
   const Time began_at_ = Now();
   Time survey_at_ = 0;
   Time leave_at_ = kNever;

@@ -4,13 +4,13 @@
 #include <string>
 
 #include "bramah/internal/client/outcome_status.h"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/client/library.h"
 #include "cli/lock/verbs.h"
 #include "core/api/sequencer.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

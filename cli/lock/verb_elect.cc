@@ -6,9 +6,6 @@
 #include <utility>
 
 #include "asio/post.hpp"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/lock/hold.h"
 #include "cli/lock/run_under_lock.h"
 #include "cli/lock/verbs.h"
@@ -16,6 +13,9 @@
 #include "core/api/path.h"
 #include "core/base/problem.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -3,11 +3,11 @@
 #include <optional>
 #include <string>
 
-#include "bramah/internal/command_line/context.h"
 #include "cli/lock/hold.h"
 #include "cli/lock/run_under_lock.h"
 #include "cli/lock/verbs.h"
 #include "cli/process/loop.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 namespace {

@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "absl/time/clock.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/client/library.h"
 #include "cli/lock/verbs.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -6,9 +6,6 @@
 #include <utility>
 
 #include "bramah/internal/client/outcome_status.h"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/client/library.h"
 #include "cli/client/session.h"
 #include "cli/lock/hold.h"
@@ -18,6 +15,9 @@
 #include "core/wire/wire.pb.h"
 #include "net_real/base/clock.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -10,14 +10,14 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "absl/time/clock.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/client/library.h"
 #include "cli/daemon/daemon.h"
-#include "cli/mirror/mirror.h"
 #include "cli/mirror/verbs.h"
 #include "cli/process/loop.h"
 #include "net_real/base/clock.h"
 #include "nlohmann/json.hpp"
+#include "services/mirror/mirror.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

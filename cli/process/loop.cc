@@ -16,8 +16,8 @@
 #include "asio/post.hpp"
 #include "asio/read.hpp"
 #include "asio/readable_pipe.hpp"
-#include "bramah/internal/command_line/interrupt.h"
 #include "net_real/base/clock.h"
+#include "ui/terminal/interrupt.h"
 
 namespace bramah::cli {
 namespace {

@@ -11,7 +11,7 @@
 #include <cstring>
 #include <fstream>
 
-#include "bramah/internal/command_line/interrupt.h"
+#include "ui/terminal/interrupt.h"
 
 namespace bramah::cli {
 namespace {

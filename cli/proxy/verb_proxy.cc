@@ -6,7 +6,6 @@
 #include <string>
 
 #include "bramah/explanation.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/client/library.h"
 #include "cli/daemon/daemon.h"
 #include "cli/process/loop.h"
@@ -15,6 +14,7 @@
 #include "net_real/base/endpoint.h"
 #include "net_real/proxy.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

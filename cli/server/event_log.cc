@@ -1,8 +1,8 @@
 #include "cli/server/event_log.h"
 
-#include "bramah/internal/command_line/text.h"
 #include "core/base/time_text.h"
 #include "core/wire/wire.pb.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -6,10 +6,10 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/strip.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/base/standing_text.h"
 #include "cli/daemon/metric_list.h"
 #include "net_real/tls/validity.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

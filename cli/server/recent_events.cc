@@ -1,7 +1,7 @@
 #include "cli/server/recent_events.h"
 
 #include "absl/strings/str_replace.h"
-#include "bramah/internal/command_line/text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 

@@ -1,7 +1,7 @@
 #include "cli/server/recent_events.h"
 
-#include "bramah/internal/command_line/text.h"
 #include "gtest/gtest.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

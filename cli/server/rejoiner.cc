@@ -7,11 +7,11 @@
 #include <thread>
 #include <utility>
 
-#include "bramah/internal/command_line/text.h"
 #include "cli/base/wildcard.h"
 #include "cli/server/asking.h"
 #include "cli/server/data_directory.h"
 #include "net_real/metrics/machine_metrics.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

@@ -12,8 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/text.h"
 #include "bramah/internal/version/version.h"
 #include "cli/base/wildcard.h"
 #include "cli/daemon/allocator.h"
@@ -34,6 +32,8 @@
 #include "net_real/base/clock.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/server.h"
+#include "ui/terminal/context.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

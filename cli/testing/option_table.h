@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/option_types.h"
 #include "cli/global_options.h"
 #include "cli/subcommands.h"
+#include "ui/terminal/context.h"
+#include "ui/terminal/option_types.h"
 
 namespace bramah::cli {
 

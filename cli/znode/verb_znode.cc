@@ -11,9 +11,6 @@
 
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
-#include "bramah/internal/command_line/context.h"
-#include "bramah/internal/command_line/json_text.h"
-#include "bramah/internal/command_line/text.h"
 #include "cli/client/library.h"
 #include "cli/znode/verbs.h"
 #include "cli/znode/znode_listing.h"
@@ -23,6 +20,9 @@
 #include "net_real/base/endpoint.h"
 #include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/context.h"
+#include "ui/terminal/json_text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {
@@ -112,7 +112,7 @@ std::optional<Failure> RunZnodeCat(const Context& context, const ZnodeArgs& args
     std::fwrite(znode.data.data(), 1, znode.data.size(), stdout);
     return std::nullopt;
   }
-  const bool text = IsUtf8(znode.data);
+  const bool text = ui::IsUtf8(znode.data);
   const ordered_json json = {{"path", args.path},
                              {"version", znode.stat.version},
                              {"encoding", text ? "utf-8" : "base64"},

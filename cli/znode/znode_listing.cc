@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "bramah/internal/command_line/text.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

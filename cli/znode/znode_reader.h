@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "bramah/internal/command_line/context.h"
 #include "cli/znode/znode_messages.h"
 #include "core/base/time.h"
 #include "net_real/zk_client/zk_connection.h"
+#include "ui/terminal/context.h"
 
 namespace bramah::cli {
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "bramah/internal/command_line/text.h"
 #include "cli/base/wildcard.h"
 #include "net_real/base/endpoint.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {

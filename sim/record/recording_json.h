@@ -1,4 +1,4 @@
-// A recording as the page reads it; bramah/internal/pages/web/types.d.ts describes the fields. Times become microseconds.
+// A recording as the page reads it; ui/pages/web/types.d.ts describes the fields. Times become microseconds.
 #ifndef BRAMAH_SIM_RECORD_RECORDING_JSON_H_
 #define BRAMAH_SIM_RECORD_RECORDING_JSON_H_
 

@@ -9,12 +9,13 @@ def _below(folder, names):
 # The core and the rest of the simulator are edited most and repeat little code, so each of their packages is compiled apart.
 SHARED_UNITS = {
     "cli_lower": _below("cli/", "base cert client data files lock process znode"),
-    "cli_programs": _below("cli/", "mirror:engine sim/programs") + (["//cli/dns:follower"] if HAS_LDNS else []),
-    "cli_upper": ["//cli"] + _below("cli/", "admin bench daemon dashboard dns local_cell mirror proxy server sim sim/explore"),
+    "cli_upper": ["//cli", "//lab/commands/explore"] +
+                 _below("cli/", "admin bench daemon dashboard dns local_cell mirror proxy server"),
+    "lab_commands": _below("lab/", "campaign commands compare service") + _below("ui/", "pages terminal"),
+    "lab_programs": ["//lab/programs", "//services/mirror"] + (["//services/dns"] if HAS_LDNS else []),
     # The installed client library has this object file, so it must hold nothing of the server.
     "net_real_client": _below("net_real", ":client :forwarding /base /tls /transport"),
     "net_real_server": _below("net_real", ":files :proxy :server /disk /metrics /policy /query /sasl /zk_client /zookeeper"),
-    "sim_commands": _below("bramah/internal/", "campaign command_line pages simulation"),
     "sim_tools": _below("sim/", "diff inject jepsen record shrink"),
     # Only tests may use a group whose name ends in _testing.
     "core_testing": _below("core/", "cell/testing raft/testing"),
@@ -23,9 +24,9 @@ SHARED_UNITS = {
 
 # The tests of each group of packages are one object file and one program, //tools/cc:<key>. Other packages have their own.
 SHARED_TESTS = {
-    "cli_tests": ["//cli", "//cli/sim/programs"] + _below("bramah/internal/", "campaign command_line simulation") +
-                 _below("cli/", "bench cert client daemon dashboard data files local_cell lock mirror process server znode") +
-                 (["//cli/dns"] if HAS_LDNS else []),
+    "cli_tests": ["//cli", "//ui/terminal"] + _below("lab/", "campaign commands compare programs service") +
+                 _below("cli/", "bench cert client daemon dashboard data files local_cell lock process server znode") +
+                 _below("services/", "guard mirror") + (["//services/dns"] if HAS_LDNS else []),
     "core_tests": _below("core/", "admin admission api backup base cell/testing entry lock proxy raft session wire") +
                   ["//core/zk", "//core/zk/import", "//core/zk/store"],
     "net_real_tests": ["//bramah/internal/c", "//bramah/internal/client", "//net_real"] +

@@ -1,19 +1,19 @@
 // Batch scripts, in any encoding: a rejection has a remedy, accepted paths are valid, and quoting preserves paths and values.
 #include <string>
 
-#include "bramah/internal/command_line/shell_word.h"
 #include "cli/files/batch_script.h"
 #include "core/api/path.h"
 #include "core/base/check.h"
 #include "net_real/base/input.h"
 #include "tools/fuzz/targets.h"
+#include "ui/terminal/shell_word.h"
 
 namespace bramah::fuzz {
 namespace {
 
 std::string AlwaysQuoted(const std::string& text) {
-  const std::string word = cli::Quoted(text);
-  return cli::BeginsQuoted(word) ? word : "'" + word + "'";
+  const std::string word = ui::Quoted(text);
+  return ui::BeginsQuoted(word) ? word : "'" + word + "'";
 }
 
 void CheckBatchLine(const cli::BatchLine& line) {

@@ -1,9 +1,9 @@
 // What anybody can send to a name server, and what a writer can put into its files.
 #include <string>
 
-#include "cli/dns/zone/ldns_ptr.h"
-#include "cli/dns/zone/response.h"
 #include "core/base/check.h"
+#include "services/dns/zone/ldns_ptr.h"
+#include "services/dns/zone/response.h"
 #include "tools/fuzz/targets.h"
 
 namespace bramah::fuzz {

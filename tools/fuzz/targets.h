@@ -20,12 +20,12 @@ void FuzzTls(std::string_view bytes);       // net_real: one end of an encrypted
 void FuzzPlans(std::string_view bytes);     // sim/plan: plans as people edit them
 void FuzzZooKeeper(std::string_view bytes);  // core/zk: the bytes of ZooKeeper clients
 void FuzzImport(std::string_view bytes);     // core/zk/import: the files of a ZooKeeper server
-void FuzzDns(std::string_view bytes);        // cli/dns/zone: queries, and files of records
+void FuzzDns(std::string_view bytes);        // services/dns/zone: queries, and files of records
 void FuzzProxy(std::string_view bytes);      // core/proxy, core/replica: any messages on either side of a proxy
 void FuzzConfig(std::string_view bytes);     // cli/server: configuration files
 void FuzzBatch(std::string_view bytes);      // cli/files: batch scripts
 void FuzzCells(std::string_view bytes);      // bramah/internal/client: cell lists
-void FuzzCampaign(std::string_view bytes);   // bramah/internal/campaign: the lines of result files
+void FuzzCampaign(std::string_view bytes);   // lab/campaign: the lines of result files
 void FuzzSasl(std::string_view bytes);       // net_real/sasl: tokens in a stream, users files, principals
 void FuzzZnode(std::string_view bytes);      // cli/znode: the responses of a ZooKeeper port
 void FuzzTrace(std::string_view bytes);      // sim/diff: the traces of runs

@@ -15,7 +15,7 @@ namespace {
 
 void ReadPath(std::string_view text) {
   if (!IsCellPath(text)) return;
-  BRAMAH_CHECK(IsUtf8(text));
+  BRAMAH_CHECK(ui::IsUtf8(text));
   if (text != "/") BRAMAH_CHECK(PathBelow(ParentPath(text), BaseName(text)) == text && IsBelow(text, ParentPath(text)));
 }
 

@@ -97,7 +97,7 @@ def load(folder: Path, names: Collection[str]) -> list[Mutant]:
     """Reads the mutants of `folder` and its subfolders that `names` select."""
     checkers = re.findall(r'\{"(\w+\.\w+)",', Path("sim/check/checker_ids.h").read_text())
     profiles = re.findall(r'^ *\{"([a-z0-9-]+)",', Path("sim/plan/generator/profiles.cc").read_text(), re.M)
-    profiles += ["library", "dns", "mirror"]  # of cli/sim/programs
+    profiles += ["library", "dns", "mirror"]  # of lab/programs
     files = patches_in(folder)
     return [parse(name, files[name].read_text("utf-8-sig"), checkers, profiles) for name in select(files, names)]
 

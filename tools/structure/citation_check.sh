@@ -24,7 +24,7 @@ for rule in $cited; do
 done
 twice=$(uniq -d <<< "$definitions")
 [ -z "$twice" ] || { echo "defined twice: $twice"; bad=1; }
-named=$(grep -ohE '`(core|sim|net_real|cli|bramah/internal)/[A-Za-z0-9_./-]+`' "${notes[@]}" | tr -d '`' | grep -v '\.md$' | sort -u || true)
+named=$(grep -ohE '`(core|sim|net_real|cli|lab|services|ui|bramah/internal)/[A-Za-z0-9_./-]+`' "${notes[@]}" | tr -d '`' | grep -v '\.md$' | sort -u || true)
 listing=$(printf '%s\n' "${sources[@]}")
 for path in $named; do
   grep -qE "(^|/)$path(/|$)" <<< "$listing" || { echo "a note names $path, which is not there"; bad=1; }

@@ -30,7 +30,7 @@ def _archives(target):
 def _product_impl(target, ctx):
     sources = []
     archives = []
-    mine = _in_folders(target.label, ["core", "sim", "net_real", "bramah", "cli", "tools"])
+    mine = _in_folders(target.label, ["core", "sim", "net_real", "bramah", "ui", "services", "lab", "cli", "tools"])
     for name in ("srcs", "hdrs", "textual_hdrs"):
         if mine and hasattr(ctx.rule.attr, name):
             for source in getattr(ctx.rule.attr, name):
@@ -75,12 +75,11 @@ def _unity_impl(ctx):
     excluded = {f: True for f in _sources_of(ctx.attr.without)}
     sources = {f.owner.package + "/" + f.owner.name: f for f in _sources_of(ctx.attr.deps)}
     kept = [f for f in sources.values() if f not in excluded and _in_folders(f.owner, ctx.attr.folders)]
-    kept = [f for f in kept if not _in_folders(f.owner, ctx.attr.skipped)]
     return write_unit(ctx, kept + [sources[path] for path in ctx.attr.also])
 
-# One source file that includes all .cc files below `deps` that lie in `folders`, except those below `without` and those
-# in the `skipped` folders. `also` lists further files below `deps` by path.
+# One source file that includes all .cc files below `deps` that lie in `folders`, except those below `without`.
+# `also` lists further files below `deps` by path.
 unity_source = rule(
     implementation = _unity_impl,
-    attrs = dict(_attrs, also = attr.string_list(), skipped = attr.string_list(), without = attr.label_list(aspects = [_product])),
+    attrs = dict(_attrs, also = attr.string_list(), without = attr.label_list(aspects = [_product])),
 )

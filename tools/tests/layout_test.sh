@@ -2,7 +2,7 @@
 # tools/layout accepts a tree that is at every limit, and names what exceeds one.
 set -euo pipefail
 
-mkdir -p "$TEST_TMPDIR"/checkout/{tools,sim,bramah,core/{full,package/{a,b,c}}}
+mkdir -p "$TEST_TMPDIR"/checkout/{tools,sim,bramah,lab,services,ui,core/{full,package/{a,b,c}}}
 cp -L tools/{layout,lib.sh} "$TEST_TMPDIR/checkout/tools"
 cd "$TEST_TMPDIR/checkout"
 
@@ -25,6 +25,6 @@ echo '#include "core/package/a/a.h"' > core/package/c/c_test.cc
 tools/layout
 
 rejects core/full/more_test.cc 'core/full has 51 sources' < /dev/null
-for folder in core sim bramah; do class Wide 37 | rejects $folder/wide.h 'Wide has 37 fields'; done
+for folder in core sim bramah lab services ui; do class Wide 37 | rejects $folder/wide.h 'Wide has 37 fields'; done
 class Server::State 26 | rejects core/server.cc 'Server::State has 26 fields'
 rejects core/package/c/c.cc core/package/b < core/package/c/c_test.cc

@@ -45,7 +45,7 @@ rm -r tools/{pair,mutation}
 
 # The front end: a wrong type, and markup made of text.
 mkdir web
-cp -L "$OLDPWD"/bramah/internal/pages/web/{tsconfig.json,.eslintrc.json} web
+cp -L "$OLDPWD"/ui/pages/web/{tsconfig.json,.eslintrc.json} web
 for mistake in '/** @type {number} */ export const a = "text";' 'document.body.innerHTML = "";' 'export const a = 1;'; do
   echo "$mistake" > web/a.js
   if tools/lint web/a.js > /dev/null; then verdict=good; else verdict=bad; fi

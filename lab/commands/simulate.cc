@@ -1,0 +1,39 @@
+// The program of who simulates a service of his own: the verbs of `bramah sim`, with that service at the clients.
+#include <exception>
+#include <string>
+
+#include "CLI/Config.hpp"
+#include "CLI/Formatter.hpp"
+#include "bramah/simulation.h"
+#include "lab/commands/sim_common.h"
+#include "lab/service/use_service.h"
+#include "ui/terminal/context.h"
+#include "ui/terminal/option_types.h"
+#include "ui/terminal/shell_word.h"
+
+namespace bramah {
+
+int Simulate(int argc, char** argv, const SimulatedService& service) {
+  ui::Context context;
+  CLI::App app("Simulate a service with a cell (exit 0: ok, 1: violation, 2: inconclusive)");
+  lab::SimArgs defaults;
+  defaults.program = ui::Quoted(argc > 0 ? argv[0] : "simulation");
+  lab::UseService(service, defaults.options, defaults.run);
+  std::string output = "text";
+  app.fallthrough();  // it may follow the verb
+  app.add_option("-o,--output", output, "Output format: text or json (ignored for plans)")
+      ->check(CLI::IsMember({"text", "json"}));
+  lab::AddSimulatorVerbs(app, context, defaults);
+  ui::ApplyOptionTypes(app);
+  try {
+    app.parse(argc, argv);
+    context.json = output == "json";
+    return context.run();
+  } catch (const CLI::ParseError& error) {
+    return app.exit(error) == 0 ? 0 : net_real::kExitUsage;
+  } catch (const std::exception& error) {
+    return ui::Report(context, {net_real::kExitInternal, "internal", error.what(), "report it"});
+  }
+}
+
+}  // namespace bramah

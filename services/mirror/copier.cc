@@ -1,0 +1,354 @@
+#include "services/mirror/copier.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "bramah/explanation.h"
+#include "bramah/internal/client/outcome_status.h"
+
+namespace bramah::mirror {
+namespace {
+
+// The limits of a Batch.
+constexpr size_t kChangesPerBatch = 64;
+constexpr size_t kBytesPerBatch = 256 << 10;
+constexpr size_t kReadsMax = 128;  // in flight
+constexpr absl::Duration kBusyPause = absl::Milliseconds(20);
+
+std::string ChildOf(const std::string& directory, const std::string& name) {
+  return directory.empty() ? name : directory + "/" + name;
+}
+
+std::string ParentOf(const std::string& name) {
+  const size_t slash = name.rfind('/');
+  return slash == std::string::npos ? "" : name.substr(0, slash);
+}
+
+// The node has gone, or is of the other kind now.
+bool HasChanged(const absl::Status& status) {
+  const std::string word = Explain(status).word;
+  return word == "not_found" || word == "not_a_directory" || word == "is_a_directory";
+}
+
+}  // namespace
+
+void Copier::Begin() {
+  directories_.try_emplace("");
+  Scan();
+}
+
+// No event tells of a changed ACL, or of a change that somebody else has made in the copy.
+void Copier::Scan() {
+  scans_ = true;
+  for (const auto& [name, directory] : directories_) queue_.Push({name, /*scans=*/true});
+  Continue();
+}
+
+void Copier::Forget(const std::string& directory) {
+  directories_.erase(directory);
+  directories_.erase(directories_.lower_bound(directory + "/"), directories_.lower_bound(directory + static_cast<char>('/' + 1)));
+}
+
+void Copier::Continue() {
+  while (const std::optional<Job> job = queue_.Pop()) {
+    const auto directory = directories_.find(job->directory);
+    if (directory == directories_.end()) {
+      queue_.Finish(*job);
+      continue;
+    }
+    const Next more = WhileAlive([this] { Continue(); });  // a call that fails at once destroys this object
+    directory->second.watch.has_value() || dry() ? List(*job) : Watch(*job);
+    return more();
+  }
+  if (scans_ ? !queue_.scanning() : queue_.idle() && tally_.written + tally_.removed > 0) Report(std::exchange(scans_, false));
+}
+
+void Copier::Report(bool scanned) {
+  Tally tally = std::exchange(tally_, Tally());
+  absl::Status denied;
+  for (const auto& [name, directory] : directories_) {
+    tally.left_out += directory.left_out;
+    denied.Update(directory.denied);
+  }
+  const Next tell = WhileAlive([this, tally, denied, scanned] {
+    if (scanned && !dry()) settings().after(settings().rescan, WhileAlive([this] { claim_.Recheck([this] { Scan(); }); }));
+    denied.ok() ? settings().on_equal(tally) : settings().on_problem(denied, /*refused=*/false);
+  });
+  if (scanned && denied.ok() && !dry()) return claim_.WriteStatus(tally, tell);
+  tell();
+}
+
+void Copier::Finish(const Job& job) {
+  queue_.Finish(job);
+  Continue();
+}
+
+void Copier::Watch(const Job& job) {
+  const auto on_event = [this, directory = job.directory](const Happening& happening) {
+    const auto found = directories_.find(directory);
+    if (happening.event == kRemoved && found != directories_.end()) found->second.watch.reset();
+    queue_.Push({.directory = directory, .urgent = true});
+    Continue();
+  };
+  const OpenOptions options{
+      .write = false, .events = kChildrenChanged | kRemoved, .on_event = WhileAlive(on_event), .observe = true};
+  Handle::OpenAsync(source(), PathOf(settings().source, job.directory), options)
+      .Then(WhileAlive([this, job](absl::StatusOr<Handle> watch) {
+        // Starting over would only reach the limit again, so scans alone keep such a directory equal.
+        const bool limited = Explain(watch.status()).word == "too_many_handles";
+        if (!watch.ok() && !limited) return Missed(job, watch.status());
+        if (watch.ok() && directories_.contains(job.directory)) directories_.at(job.directory).watch = *std::move(watch);
+        List(job);
+      }));
+}
+
+void Copier::List(const Job& job) {
+  Pending<Listing> copy = ListDetailed(target(), PathOf(settings().target, job.directory));
+  ListDetailed(source(), PathOf(settings().source, job.directory))
+      .Then(WhileAlive([this, job, copy](absl::StatusOr<Listing> listed) {
+        if (!listed.ok()) return Missed(job, listed.status());
+        const auto wanted = std::make_shared<Listing>(*std::move(listed));
+        Pending(copy).Then(WhileAlive([this, job, wanted](const absl::StatusOr<Listing>& present) {
+          if (!present.ok() && !(dry() && HasChanged(present.status()))) return Missed(job, present.status());
+          FindCopies(job, wanted, 0, [this, job, wanted, present] { Compare(job, *wanted, present.value_or(Listing())); });
+        }));
+      }));
+}
+
+void Copier::Missed(const Job& job, const absl::Status& status) {
+  if (job.directory.empty() || (!HasChanged(status) && !absl::IsPermissionDenied(status))) return Fail(status);
+  const auto parent = directories_.find(ParentOf(job.directory));
+  if (absl::IsPermissionDenied(status)) {
+    NoteDenied(job, status);
+  } else {
+    Forget(job.directory);
+    // If the parent's job may not create it, another one would not either.
+    if (parent != directories_.end() && parent->second.denied.ok()) queue_.Push({parent->first, job.scans, job.urgent});
+  }
+  Finish(job);
+}
+
+void Copier::NoteDenied(const Job& job, const absl::Status& status) {
+  if (const auto found = directories_.find(job.directory); found != directories_.end()) found->second.denied.Update(status);
+}
+
+// Mirrors that copied each other's copies would never end. Status files are copied too, so this also ends longer cycles.
+void Copier::FindCopies(const Job& job, const std::shared_ptr<Listing>& wanted, size_t next, const Next& found) {
+  while (next < wanted->size() && ((*wanted)[next].directory || !(*wanted)[next].name.ends_with(kStatusSuffix))) ++next;
+  if (next == wanted->size()) return found();
+  const std::string name = (*wanted)[next].name;
+  source().ReadAsync(PathOf(settings().source, ChildOf(job.directory, name))).Then(WhileAlive([=, this](const auto& file) {
+    if (!file.ok() && !HasChanged(file.status()) && !absl::IsPermissionDenied(file.status())) return Fail(file.status());
+    const bool loops = file.ok() && StatusFile::Parse(file->contents).Overlaps(target().cell_id(), settings().target.path);
+    for (DetailedEntry& entry : *wanted) {
+      if (loops && (entry.name == name || entry.name + kStatusSuffix == name)) entry.read_acl = "/";  // matches no ACL
+    }
+    FindCopies(job, wanted, next + 1, found);
+  }));
+}
+
+void Copier::Compare(const Job& job, const Listing& wanted, const Listing& present) {
+  const auto is_plain = [](const DetailedEntry& entry) { return entry.read_acl.empty(); };
+  if (std::any_of(wanted.begin(), wanted.end(), is_plain) || std::any_of(present.begin(), present.end(), is_plain)) {
+    return Fail(
+        StatusWith(absl::StatusCode::kUnimplemented, "unsupported", "a master does not report checksums", "upgrade both cells"));
+  }
+  if (!directories_.contains(job.directory)) return Finish(job);
+  directories_.at(job.directory).denied = absl::OkStatus();
+  uint64_t& left_out = directories_.at(job.directory).left_out = 0;
+  std::map<std::string, const DetailedEntry*> unmatched;
+  for (const DetailedEntry& entry : present) unmatched[entry.name] = &entry;
+  const auto changes = std::make_shared<Changes>();
+  Changes replacements;  // of nodes of the other kind, which are removed first
+  std::vector<std::string> to_compare;
+  for (const DetailedEntry& entry : wanted) {
+    const std::string name = ChildOf(job.directory, entry.name);
+    const auto copy = unmatched.find(entry.name);
+    if (entry.read_acl != claim_.read_acl()) {
+      ++left_out;
+      continue;
+    }
+    const bool replaces = copy != unmatched.end() && copy->second->directory != entry.directory;
+    const bool missing = copy == unmatched.end() || replaces;
+    const bool differs = missing || copy->second->checksum != entry.checksum || copy->second->size != entry.size;
+    const Change change{entry.directory ? Change::kMakeDirectory : Change::kCopy, name, entry.size, missing};
+    if (entry.directory ? missing : differs) (replaces ? replacements : *changes).push_back(change);
+    if (entry.directory && (missing || !directories_.contains(name))) to_compare.push_back(name);
+    if (!missing) unmatched.erase(copy);
+  }
+  Changes trees;
+  for (const auto& [child, entry] : unmatched) {
+    Forget(ChildOf(job.directory, child));
+    if (entry->directory) trees.push_back({Change::kRemoveTree, ChildOf(job.directory, child)});
+    if (!entry->directory) changes->push_back({Change::kRemove, ChildOf(job.directory, child)});
+  }
+  const Next descend = [this, job, to_compare] {
+    for (const std::string& name : directories_.contains(job.directory) ? to_compare : std::vector<std::string>()) {
+      directories_.try_emplace(name);
+      queue_.Push({name, job.scans, job.urgent && !job.scans});
+    }
+    Finish(job);
+  };
+  Apply(job, changes, [=, this] { RemoveTrees(job, trees, replacements, descend); });
+}
+
+// A job in such a tree may have copied a newer state than the listing that lacks the tree. So the source is listed again when
+// those jobs have ended. The trees are forgotten, and no other job starts there.
+void Copier::RemoveTrees(const Job& job, const Changes& trees, const Changes& replacements, const Next& next) {
+  if (trees.empty()) return Apply(job, std::make_shared<Changes>(replacements), next);
+  if (std::any_of(trees.begin(), trees.end(), [this](const Change& tree) { return queue_.IsBusyAt(tree.name); }))
+    return settings().after(kBusyPause, WhileAlive([=, this] { RemoveTrees(job, trees, replacements, next); }));
+  ListDetailed(source(), PathOf(settings().source, job.directory)).Then(WhileAlive([=, this](const absl::StatusOr<Listing>& now) {
+    if (!now.ok()) return Missed(job, now.status());
+    const auto wanted = std::make_shared<Listing>(*now);
+    FindCopies(job, wanted, 0, [=, this] {
+      std::set<std::string> kept;
+      for (const DetailedEntry& entry : *wanted) {
+        if (entry.directory && entry.read_acl == claim_.read_acl()) kept.insert(ChildOf(job.directory, entry.name));
+      }
+      const auto is_back = [&kept](const Change& one) { return one.kind != Change::kMakeDirectory && kept.contains(one.name); };
+      const auto gone = std::make_shared<Changes>(trees);
+      const auto instead = std::make_shared<Changes>(replacements);
+      if (std::erase_if(*gone, is_back) + std::erase_if(*instead, is_back) > 0) queue_.Push(job);
+      Apply(job, gone, [=, this] { Apply(job, instead, next); });
+    });
+  }));
+}
+
+void Copier::Apply(const Job& job, const std::shared_ptr<Changes>& changes, const Next& next) {
+  if (changes->empty()) return next();
+  const Next go_on = [this, job, changes, next] { Apply(job, changes, next); };
+  if (changes->front().kind == Change::kRemoveTree) {
+    changes->front().kind = Change::kRemove;
+    return Empty(job, changes->front().name, go_on);
+  }
+  const auto chunk = std::make_shared<Changes>();
+  for (size_t bytes = 0; !changes->empty() && chunk->size() < kChangesPerBatch; changes->pop_front()) {
+    bytes += changes->front().size;
+    if (changes->front().kind == Change::kRemoveTree || (bytes > kBytesPerBatch && !chunk->empty())) break;
+    chunk->push_back(changes->front());
+  }
+  if (dry()) return Rehearse(job, chunk, go_on);
+  Read(job, chunk, [this, job, chunk, go_on] { Commit(job, *chunk, go_on); });
+}
+
+// Creating a node needs the right to write its directory; any other change, the right to write the node.
+void Copier::Rehearse(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next) {
+  const auto guard_of = [this](const Change& change) {
+    const std::string path = PathBelow(settings().target.path, change.name);
+    return change.creates ? std::string(ParentPath(path)) : path;
+  };
+  std::set<std::string> guards;
+  for (const Change& change : *chunk) guards.insert(guard_of(change));
+  const auto denials = std::make_shared<std::map<std::string, absl::Status>>();
+  const auto on_checked = [=, this, all = guards.size()](const std::string& guard, const absl::Status& denial) {
+    denials->emplace(guard, denial);
+    if (denials->size() < all) return;
+    for (const Change& change : *chunk) {
+      NoteDenied(job, denials->at(guard_of(change)));
+      if (!denials->at(guard_of(change)).ok()) denied_names_.insert(change.name);
+      if (IsBlocked(change.name)) continue;
+      ++(change.kind == Change::kRemove ? tally_.removed : tally_.written);
+      settings().dry_run(change.kind == Change::kRemove ? "remove" : "write", PathOf(settings().target, change.name));
+    }
+    next();
+  };
+  // A call that fails at once destroys this object.
+  const auto check = WhileAlive([this, on_checked](const std::string& guard) {
+    claim_.CheckWritable(guard, WhileAlive(std::bind_front(on_checked, guard)));
+  });
+  for (const std::string& guard : guards) check(guard);
+}
+
+// A node that stays keeps its directories and its name, and nothing is created below one that cannot be created.
+bool Copier::IsBlocked(const std::string& name) const {
+  for (std::string above = name; !above.empty(); above = ParentOf(above)) {
+    if (denied_names_.contains(above)) return true;
+  }
+  const auto below = denied_names_.lower_bound(name + "/");
+  return below != denied_names_.end() && below->starts_with(name + "/");
+}
+
+// A Batch is judged by the state before it, so children go in earlier ones than their directory.
+void Copier::Empty(const Job& job, const std::string& directory, const Next& next) {
+  ListDetailed(target(), PathOf(settings().target, directory)).Then(WhileAlive([=, this](const absl::StatusOr<Listing>& present) {
+    if (!present.ok() && !absl::IsPermissionDenied(present.status())) return Fail(present.status());
+    NoteDenied(job, present.status());
+    if (dry() && !present.ok()) denied_names_.insert(directory);
+    const auto changes = std::make_shared<Changes>();
+    for (const DetailedEntry& entry : present.value_or(Listing())) {
+      changes->push_back({entry.directory ? Change::kRemoveTree : Change::kRemove, ChildOf(directory, entry.name)});
+    }
+    Apply(job, changes, next);
+  }));
+}
+
+void Copier::Read(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next) {
+  const auto unread = std::make_shared<size_t>(0);
+  for (Change& change : *chunk) {
+    if (change.kind != Change::kCopy) continue;
+    ++*unread;
+    const auto done = WhileAlive([this, chunk, &change, unread, next](absl::StatusOr<DetailedFile> file) {
+      const Next more = WhileAlive([this] { StartReads(); });
+      change.file = std::move(file);
+      --reading_;
+      if (--*unread == 0) next();
+      more();
+    });
+    const Next read = [this, &change, done] { ReadDetailed(source(), PathOf(settings().source, change.name)).Then(done); };
+    reads_.insert(job.urgent ? reads_.begin() : reads_.end(), read);
+  }
+  *unread == 0 ? next() : StartReads();
+}
+
+void Copier::StartReads() {
+  std::vector<Next> due;
+  for (; reading_ < kReadsMax && !reads_.empty(); reads_.pop_front(), ++reading_) due.emplace_back(WhileAlive(reads_.front()));
+  tally_.read += due.size();
+  for (const Next& read : due) read();
+}
+
+// A file that is no longer as it was listed waits for the next listing.
+void Copier::Commit(const Job& job, const Changes& changes, const Next& next) {
+  Batch batch = claim_.Guarded();
+  size_t bytes = 0;
+  Changes made;
+  for (const Change& change : changes) {
+    const std::string path = PathOf(settings().target, change.name);
+    const absl::StatusOr<DetailedFile>& file = change.file;
+    if (change.kind == Change::kCopy) {
+      if (!file.ok() && !HasChanged(file.status())) return Fail(file.status());
+      if (!file.ok() || file->read_acl != claim_.read_acl() || bytes + file->contents.size() > kBytesPerBatch) {
+        queue_.Push(job);
+        continue;
+      }
+      bytes += file->contents.size();
+      batch.Write(path, file->contents);
+    } else {
+      change.kind == Change::kRemove ? batch.Remove(path) : batch.CreateDirectory(path);
+    }
+    made.push_back(change);
+  }
+  if (made.empty()) return next();
+  batch.CommitAsync(target()).Then(WhileAlive([this, job, made, next](const absl::StatusOr<Batch::Result>& result) {
+    if (!result.ok()) return OnRefused(job, made, result.status(), next);
+    for (const Change& change : made) ++(change.kind == Change::kRemove ? tally_.removed : tally_.written);
+    next();
+  }));
+}
+
+// Halves the Batch until the denied changes stand alone. A node that stays also keeps its directory, and its name.
+void Copier::OnRefused(const Job& job, const Changes& changes, const absl::Status& status, const Next& next) {
+  const bool follows = directories_.contains(job.directory) && !directories_.at(job.directory).denied.ok();
+  const std::string word = Explain(status).word;
+  if (!absl::IsPermissionDenied(status) && !(follows && (word == "not_empty" || word == "exists" || HasChanged(status)))) {
+    return Fail(status);
+  }
+  NoteDenied(job, status);
+  if (changes.size() == 1) return next();
+  const auto middle = changes.begin() + static_cast<ptrdiff_t>(changes.size() / 2);
+  Commit(job, {changes.begin(), middle}, [this, job, rest = Changes(middle, changes.end()), next] { Commit(job, rest, next); });
+}
+
+}  // namespace bramah::mirror

@@ -1,0 +1,98 @@
+// Copier: makes the target equal to the source, and keeps it so.
+//
+// It watches a directory before it lists it, so no change is missed. Listings have checksums, so it reads only what differs. All
+// its reads begin after the claim and after its previous Batch in that directory, so no file goes back [L12]. It removes only
+// what a listing of the source lacks. A node that it may not write is skipped and reported; any other error ends the attempt.
+#ifndef BRAMAH_SERVICES_MIRROR_COPIER_H_
+#define BRAMAH_SERVICES_MIRROR_COPIER_H_
+
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "bramah/internal/client/calls/detailed.h"
+#include "services/mirror/claim.h"
+#include "services/mirror/directory_queue.h"
+#include "services/mirror/task.h"
+
+namespace bramah::mirror {
+
+class Copier final : public Task {
+ public:
+  // `claim` is claimed, and outlives the copier.
+  Copier(Shared shared, Claim& claim) : Task(std::move(shared)), claim_(claim) {}
+
+  void Begin();
+
+ private:
+  using Listing = std::vector<DetailedEntry>;
+  using Next = std::function<void()>;
+
+  using Job = DirectoryQueue::Job;
+
+  // One of the source, by its name relative to the top.
+  struct Directory {
+    std::optional<Handle> watch;
+    uint64_t left_out = 0;
+    absl::Status denied;  // the first change that its latest job could not make
+  };
+  struct Change {
+    enum Kind : uint8_t { kRemove, kRemoveTree, kMakeDirectory, kCopy };
+    Kind kind;
+    std::string name;
+    uint64_t size = 0;                                   // kCopy: as listed
+    bool creates = false;                                // the target lacks such a node
+    absl::StatusOr<DetailedFile> file = DetailedFile();  // kCopy: as read
+  };
+  using Changes = std::deque<Change>;
+
+  void Scan();
+  // With all below it.
+  void Forget(const std::string& directory);
+  // Starts the jobs that have room, and reports when a scan has ended or nothing is left to do.
+  void Continue();
+  void Report(bool scanned);
+  void Finish(const Job& job);
+
+  // The steps of a job.
+  void Watch(const Job& job);
+  void List(const Job& job);
+  // Leaves out copies of the target, by the status files in `wanted` from index `next` on.
+  void FindCopies(const Job& job, const std::shared_ptr<Listing>& wanted, size_t next, const Next& found);
+  void Compare(const Job& job, const Listing& wanted, const Listing& present);
+  // Carries out the changes in their order, and then calls `next`.
+  void Apply(const Job& job, const std::shared_ptr<Changes>& changes, const Next& next);
+  void RemoveTrees(const Job& job, const Changes& trees, const Changes& replacements, const Next& next);
+  void Empty(const Job& job, const std::string& directory, const Next& next);
+  void Read(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next);
+  void StartReads();
+  // Instead of Read and Commit in a dry run.
+  void Rehearse(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next);
+  // Whether a denied change of a dry run prevents a change of `name`.
+  bool IsBlocked(const std::string& name) const;
+  void Commit(const Job& job, const Changes& changes, const Next& next);
+  void OnRefused(const Job& job, const Changes& changes, const absl::Status& status, const Next& next);
+  // A listing has failed. The directory may have been removed since its parent was compared.
+  void Missed(const Job& job, const absl::Status& status);
+  void NoteDenied(const Job& job, const absl::Status& status);
+  bool dry() const { return settings().dry_run != nullptr; }
+
+  Claim& claim_;
+  std::map<std::string, Directory> directories_;
+  DirectoryQueue queue_;
+  std::deque<Next> reads_;  // that wait for room
+  size_t reading_ = 0;
+  bool scans_ = false;  // a scan has not been reported yet
+  Tally tally_;
+  std::set<std::string> denied_names_;  // in a dry run
+};
+
+}  // namespace bramah::mirror
+
+#endif  // BRAMAH_SERVICES_MIRROR_COPIER_H_

@@ -1,0 +1,63 @@
+#include "services/mirror/mirror.h"
+
+#include <functional>
+#include <optional>
+
+#include "bramah/recipes.h"
+#include "bramah/testing/wired_library.h"
+#include "gtest/gtest.h"
+
+namespace bramah::mirror {
+namespace {
+
+// No timer fires, so only events keep the copy equal.
+Settings WithoutRescans() {
+  return {.source = {"local", "/source"},
+          .target = {"local", "/copy"},
+          .after = [](absl::Duration, const std::function<void()>&) {},
+          .date = [] { return absl::UnixEpoch(); },
+          .on_standby = [] {},
+          .on_equal = [](const Tally&) {},
+          .on_problem = [](const absl::Status& problem, bool) { ADD_FAILURE() << problem; }};
+}
+
+TEST(MirrorTest, WatchesADirectoryThatWasReplacedBetweenTwoListings) {
+  WiredLibrary wired;
+  Session writer = wired.Open("bob");
+  ASSERT_TRUE(wired.Await(MakeDirectoriesAsync(writer, "/ls/local/source/d")).ok());
+  SessionKeeper keeper = SessionKeeper::Start(WiredLibrary::OptionsOf("ann")).value();
+  const Mirror mirror(keeper, keeper, WithoutRescans());
+  wired.Pass(absl::Seconds(1));
+  ASSERT_TRUE(wired.cell().Exists("/copy/d"));
+  wired.loop().Cut("ann", true);
+  ASSERT_TRUE(wired.Await(writer.RemoveAsync("/ls/local/source/d")).ok());
+  ASSERT_TRUE(wired.Await(MakeDirectoriesAsync(writer, "/ls/local/source/d")).ok());
+  wired.loop().Cut("ann", false);
+  wired.Pass(absl::Seconds(1));
+  ASSERT_TRUE(wired.Await(writer.WriteAsync("/ls/local/source/d/f", "one")).ok());
+  wired.Pass(absl::Seconds(1));
+  EXPECT_TRUE(wired.cell().Exists("/copy/d/f"));
+}
+
+TEST(MirrorTest, AStandbyJudgesTheTargetAgainWhenItGetsTheLock) {
+  WiredLibrary wired;
+  Session writer = wired.Open("bob");
+  ASSERT_TRUE(wired.Await(MakeDirectoriesAsync(writer, "/ls/local/source")).ok());
+  SessionKeeper first = SessionKeeper::Start(WiredLibrary::OptionsOf("ann")).value();
+  SessionKeeper second = SessionKeeper::Start(WiredLibrary::OptionsOf("cat")).value();
+  std::optional<Mirror> active(std::in_place, first, first, WithoutRescans());
+  wired.Pass(absl::Seconds(1));
+  bool refuses = false;
+  Settings settings = WithoutRescans();
+  settings.on_problem = [&refuses](const absl::Status&, bool refused) { refuses = refused; };
+  const Mirror standby(second, second, settings);
+  wired.Pass(absl::Seconds(1));
+  ASSERT_TRUE(wired.Await(writer.WriteAsync("/ls/local/copy.mirror", "another program's")).ok());
+  ASSERT_FALSE(refuses);
+  active.reset();
+  wired.Pass(absl::Seconds(1));
+  EXPECT_TRUE(refuses);
+}
+
+}  // namespace
+}  // namespace bramah::mirror
