@@ -19,7 +19,7 @@ __all__ = [
     "PermissionDenied", "Session", "SessionEnded", "Stat", "State", "Status", "Subscription", "Unavailable", "WrongType", "aio",
 ]
 
-__version__ = "0.6"
+__version__ = "0.7"
 
 # Tracebacks and help() show the public names.
 for _name in __all__[:-1]:
