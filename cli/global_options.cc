@@ -12,6 +12,7 @@
 
 #include "core/api/path.h"
 #include "core/base/edit_distance.h"
+#include "core/wire/utf8.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/base/words.h"
 #include "ui/terminal/option_types.h"
@@ -53,7 +54,7 @@ std::string SetEndpoints(const std::string& text, std::vector<std::string>& endp
 
 std::string SetPrincipal(const std::string& name, Context& context) {
   if (name.size() > kComponentBytesMax) return "longer than 255 bytes";
-  if (!ui::IsUtf8(name)) return "the principal is not UTF-8";
+  if (!IsUtf8(name)) return "the principal is not UTF-8";
   context.principal = name;
   context.principal_given = true;
   return "";

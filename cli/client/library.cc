@@ -7,6 +7,7 @@
 #include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/client/unreached.h"
 #include "core/api/sequencer.h"
+#include "core/wire/utf8.h"
 #include "net_real/base/words.h"
 #include "ui/terminal/text.h"
 
@@ -137,7 +138,7 @@ absl::Status CheckGlobals(const Context& context, const std::string& cell) {
     return StatusWith(absl::StatusCode::kInvalidArgument, "no_endpoints", "no endpoints are configured",
                       "pass endpoints, or set BRAMAH_ENDPOINTS");
   }
-  if (!ui::IsUtf8(context.principal)) {  // no server could read it
+  if (!IsUtf8(context.principal)) {  // no server could read it
     return StatusWith(absl::StatusCode::kInvalidArgument, "bad_principal",
                       "the principal '" + Escaped(context.principal) + "' is not UTF-8",
                       "set --principal or BRAMAH_PRINCIPAL to valid UTF-8");

@@ -14,6 +14,7 @@
 #include "cli/files/lock_out.h"
 #include "cli/files/verbs.h"
 #include "core/api/path.h"
+#include "core/wire/utf8.h"
 #include "nlohmann/json.hpp"
 #include "ui/terminal/context.h"
 #include "ui/terminal/json_text.h"
@@ -146,7 +147,7 @@ int RunAcl(const Context& context, const AclArgs& args) {
   if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
   for (const std::string* acl : {&args.acl.read, &args.acl.write, &args.acl.change}) {
     if (acl->empty() || IsCellName(*acl)) continue;
-    return Report(context, {net_real::kExitUsage, ui::IsUtf8(*acl) ? "bad_path" : "usage",
+    return Report(context, {net_real::kExitUsage, IsUtf8(*acl) ? "bad_path" : "usage",
                             "'" + Escaped(*acl) + "' is not a valid ACL name",
                             "pass only NAME of the file /ls/<cell>/acl/NAME: 1 to 255 bytes of UTF-8, not '.' or '..'"});
   }

@@ -18,6 +18,7 @@
 #include "cli/process/loop.h"
 #include "core/base/problem.h"
 #include "core/lock/acl.h"
+#include "core/wire/utf8.h"
 #include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
 #include "ui/terminal/context.h"
@@ -54,7 +55,7 @@ using Work = int (*)(const Context&, const FileArgs&, const std::string& name, S
 void Print(const ordered_json& json) { std::printf("%s\n", JsonText(json, 2).c_str()); }
 
 void SetBytes(ordered_json& json, const std::string& bytes) {
-  const bool text = ui::IsUtf8(bytes);
+  const bool text = IsUtf8(bytes);
   json["encoding"] = text ? "utf-8" : "base64";
   json["contents"] = text ? bytes : Base64(bytes);
 }

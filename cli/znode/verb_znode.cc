@@ -15,6 +15,7 @@
 #include "cli/znode/verbs.h"
 #include "cli/znode/znode_listing.h"
 #include "cli/znode/znode_reader.h"
+#include "core/wire/utf8.h"
 #include "core/zk/store/acl.h"
 #include "core/zk/store/path.h"
 #include "net_real/base/endpoint.h"
@@ -112,7 +113,7 @@ std::optional<Failure> RunZnodeCat(const Context& context, const ZnodeArgs& args
     std::fwrite(znode.data.data(), 1, znode.data.size(), stdout);
     return std::nullopt;
   }
-  const bool text = ui::IsUtf8(znode.data);
+  const bool text = IsUtf8(znode.data);
   const ordered_json json = {{"path", args.path},
                              {"version", znode.stat.version},
                              {"encoding", text ? "utf-8" : "base64"},

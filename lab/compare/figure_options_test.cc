@@ -10,6 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "core/wire/utf8.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "lab/compare/comparison.h"
@@ -226,7 +227,7 @@ TEST_F(ComparedDimensionsTest, EveryNameStaysTextInEveryFile) {
     const std::string svg(std::istreambuf_iterator<char>(file), {});
     EXPECT_THAT(svg, HasSubstr(R"(>&lt;b a=&quot;&quot;&gt;&amp;\x01\xff\uffff<)")) << id;
     EXPECT_THAT(svg, Not(ContainsRegex("<b |\x01|x{100}"))) << id;
-    EXPECT_TRUE(ui::IsUtf8(svg)) << id;
+    EXPECT_TRUE(IsUtf8(svg)) << id;
   }
   EXPECT_FALSE(std::filesystem::exists(options_.svg + "/read_cumulative.svg"));
   std::filesystem::remove_all(testing::TempDir() + "/compared_plots");

@@ -7,6 +7,7 @@
 #include "core/api/sequencer.h"
 #include "core/base/check.h"
 #include "core/lock/acl.h"
+#include "core/wire/utf8.h"
 #include "tools/fuzz/input.h"
 #include "tools/fuzz/targets.h"
 
@@ -15,7 +16,7 @@ namespace {
 
 void ReadPath(std::string_view text) {
   if (!IsCellPath(text)) return;
-  BRAMAH_CHECK(ui::IsUtf8(text));
+  BRAMAH_CHECK(IsUtf8(text));
   if (text != "/") BRAMAH_CHECK(PathBelow(ParentPath(text), BaseName(text)) == text && IsBelow(text, ParentPath(text)));
 }
 

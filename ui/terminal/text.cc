@@ -10,6 +10,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_replace.h"
 #include "absl/time/time.h"
+#include "core/wire/utf8.h"
 #include "net_real/base/words.h"
 
 namespace bramah::inline ui {
@@ -30,21 +31,10 @@ struct Character {
 
 // REQUIRES: !text.empty().
 Character FirstCharacter(std::string_view text) {
-  const uint8_t lead = static_cast<uint8_t>(text[0]);
-  const size_t length = lead < 0x80                   ? 1
-                        : lead >= 0xc2 && lead < 0xe0 ? 2
-                        : lead >= 0xe0 && lead < 0xf0 ? 3
-                        : lead >= 0xf0 && lead < 0xf5 ? 4
-                                                      : 0;
-  if (length == 0 || length > text.size()) return {};
-  uint32_t value = length == 1 ? lead : lead & (0x7f >> length);
-  for (size_t i = 1; i < length; ++i) {
-    const uint8_t next = static_cast<uint8_t>(text[i]);
-    if ((next & 0xc0) != 0x80) return {};
-    value = value << 6 | (next & 0x3f);
-  }
-  constexpr std::array<uint32_t, 5> kSmallest = {0, 0, 0x80, 0x800, 0x10000};
-  if (value < kSmallest[length] || value > 0x10ffff || (value >= 0xd800 && value < 0xe000)) return {};
+  const size_t length = Utf8Length(text);
+  if (length == 0) return {};
+  uint32_t value = static_cast<uint8_t>(text[0]) & (length == 1 ? 0x7f : 0x7f >> length);
+  for (const char next : text.substr(1, length - 1)) value = value << 6 | (next & 0x3f);
   return {value, length};
 }
 
@@ -178,15 +168,6 @@ std::string Hex16(uint64_t value) {
   char text[17];
   std::snprintf(text, sizeof(text), "%016llx", static_cast<unsigned long long>(value));
   return text;
-}
-
-bool IsUtf8(std::string_view bytes) {
-  while (!bytes.empty()) {
-    const size_t length = FirstCharacter(bytes).length;
-    if (length == 0) return false;
-    bytes.remove_prefix(length);
-  }
-  return true;
 }
 
 bool HasControls(std::string_view text) {

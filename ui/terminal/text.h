@@ -44,7 +44,6 @@ std::optional<std::pair<uint32_t, std::string>> ParseMemberEntry(std::string_vie
 std::vector<std::string> SplitList(std::string_view text, char separator);
 // 16 hexadecimal digits.
 std::string Hex16(uint64_t value);
-bool IsUtf8(std::string_view bytes);
 // Whether there are control characters in it, U+0080 to U+009F included.
 bool HasControls(std::string_view text);
 std::string Base64(std::string_view bytes);

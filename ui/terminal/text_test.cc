@@ -77,11 +77,11 @@ TEST(TextTest, SplitsLists) {
   EXPECT_TRUE(SplitList("", ',').empty());
 }
 
-TEST(TextTest, KnowsUtf8) {
-  EXPECT_TRUE(IsUtf8("plain"));
-  EXPECT_TRUE(IsUtf8("gr\xc3\xbc\xc3\x9f\x65 \xe2\x82\xac \xf0\x9f\x94\x92"));
-  for (const char* bytes : {"\xff", "\xc3", "\xc0\x80", "\xe0\x80\x80", "\xed\xa0\x80", "\xf4\x90\x80\x80", "\x80"})
-    EXPECT_FALSE(IsUtf8(bytes));
+TEST(TextTest, OnlyWellFormedUtf8Passes) {
+  const std::string text = "gr\xc3\xbc\xc3\x9f\x65 \xe2\x82\xac \xf0\x9f\x94\x92";
+  EXPECT_EQ(OneLine(text), text);
+  for (const std::string bytes : {"\xff", "\xc3", "\xc0\x80", "\xe0\x80\x80", "\xed\xa0\x80", "\xf4\x90\x80\x80", "\x80"})
+    EXPECT_EQ(OneLine(bytes), std::string(bytes.size(), '?'));
 }
 
 TEST(TextTest, EncodesBase64) {

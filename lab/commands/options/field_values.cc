@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "core/base/edit_distance.h"
+#include "core/wire/utf8.h"
 #include "lab/commands/options/field_names.h"
 #include "net_real/base/words.h"
 #include "sim/plan/plan.h"
@@ -101,7 +102,7 @@ std::string RangeOfField(const sim::PlanField& field, const std::string& word) {
 
 absl::StatusOr<sim::Override> ParseFieldValue(const sim::PlanField& field, std::string_view typed) {
   if (HoldsText(field)) {
-    if (!ui::IsUtf8(typed)) return absl::InvalidArgumentError(field.name() + " takes only text in UTF-8");
+    if (!IsUtf8(typed)) return absl::InvalidArgumentError(field.name() + " takes only text in UTF-8");
     return sim::Override{field, 0, std::string(net_real::Trimmed(typed))};
   }
   const std::string word = Keyword(typed);
