@@ -112,7 +112,7 @@ class BlockingLoad {
         if (!stopped_) ++lane.measured.errors;
         return status;
       }
-      lane.measured.latencies.Add(now - begun);
+      lane.measured.latencies.Add(static_cast<uint64_t>(now - begun));
       lane.measured.elapsed = now - start;
     }
     return absl::OkStatus();

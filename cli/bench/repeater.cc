@@ -53,7 +53,7 @@ void Repeater::End::Record(const absl::Status& status, Time at, Time now) const 
     measurement.refusal.Update(status);
     return;
   }
-  measurement.latencies.Add(at - work_->lanes[lane_].begun);
+  measurement.latencies.Add(static_cast<uint64_t>(at - work_->lanes[lane_].begun));
   if (at < work_->until) Work::Next(work_, lane_, now);
 }
 

@@ -10,11 +10,14 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "cli/bench/latencies.h"
 #include "core/base/time.h"
 #include "net_real/client.h"
+#include "sim/base/measures.h"
 
 namespace bramah::cli {
+
+// Durations in nanoseconds. A percentile is less than 1 % too large.
+using Latencies = sim::LogHistogram<8>;
 
 struct Measurement {
   Latencies latencies;                 // of the operations that succeeded

@@ -39,9 +39,9 @@ TEST_F(RepeaterTest, EveryLaneHasOneOperationAtATimeUntilNoneIsLeft) {
   };
   EXPECT_EQ(repeater.Run(3, kNever, begin, &measurement_), Repeater::Result::kDone);
   EXPECT_EQ(begun, (std::vector<int>{4, 3, 3}));
-  EXPECT_EQ(measurement_.latencies.count(), 10u);
+  EXPECT_EQ(measurement_.latencies.Count(), 10u);
   EXPECT_EQ(measurement_.errors, 0u);
-  EXPECT_GE(measurement_.elapsed, measurement_.latencies.longest());
+  EXPECT_GE(measurement_.elapsed, static_cast<Duration>(measurement_.latencies.max));
 }
 
 TEST_F(RepeaterTest, EveryLaneMeasuresOneOperationHoweverShortTheTimeIs) {
@@ -51,7 +51,7 @@ TEST_F(RepeaterTest, EveryLaneMeasuresOneOperationHoweverShortTheTimeIs) {
     return true;
   };
   EXPECT_EQ(repeater.Run(3, net_real::Now(), begin, &measurement_), Repeater::Result::kDone);
-  EXPECT_EQ(measurement_.latencies.count(), 3u);
+  EXPECT_EQ(measurement_.latencies.Count(), 3u);
 }
 
 TEST_F(RepeaterTest, ARefusalIsCountedAndEndsItsLaneOnly) {
@@ -66,7 +66,7 @@ TEST_F(RepeaterTest, ARefusalIsCountedAndEndsItsLaneOnly) {
   EXPECT_EQ(repeater.Run(2, kNever, begin, &measurement_), Repeater::Result::kDone);
   EXPECT_EQ(measurement_.errors, 1u);
   EXPECT_EQ(measurement_.refusal, absl::ResourceExhaustedError("full"));
-  EXPECT_EQ(measurement_.latencies.count(), 5u);
+  EXPECT_EQ(measurement_.latencies.Count(), 5u);
 }
 
 TEST_F(RepeaterTest, AnOperationEndsOnce) {
@@ -78,7 +78,7 @@ TEST_F(RepeaterTest, AnOperationEndsOnce) {
     return true;
   };
   EXPECT_EQ(repeater.Run(1, kNever, begin, &measurement_), Repeater::Result::kDone);
-  EXPECT_EQ(measurement_.latencies.count(), 3u);
+  EXPECT_EQ(measurement_.latencies.Count(), 3u);
   EXPECT_EQ(measurement_.errors, 0u);
 }
 
@@ -90,7 +90,7 @@ TEST_F(RepeaterTest, WhatIsNeverAnsweredIsAnErrorAndNotWaitedFor) {
   EXPECT_EQ(measurement_.errors, 2u);
   EXPECT_EQ(measurement_.elapsed, 0) << "the silence is no part of it";
   late(absl::OkStatus());
-  EXPECT_EQ(measurement_.latencies.count(), 0u) << "it came when nobody waited any more";
+  EXPECT_EQ(measurement_.latencies.Count(), 0u) << "it came when nobody waited any more";
 }
 
 TEST_F(RepeaterTest, StopEndsThisRunAndEveryLaterOne) {
@@ -118,7 +118,7 @@ TEST_F(RepeaterTest, WhenAnOperationEndedMayBeToldLater) {
     return true;
   };
   EXPECT_EQ(repeater.Run(1, kNever, begin, &measurement_), Repeater::Result::kDone);
-  EXPECT_LE(measurement_.latencies.longest(), ended - start);
+  EXPECT_LE(static_cast<Duration>(measurement_.latencies.max), ended - start);
   EXPECT_LE(measurement_.elapsed, ended - start);
 }
 

@@ -40,7 +40,7 @@ struct BenchArgs {
 
 double PerSecond(const Measurement& measurement) {
   if (measurement.elapsed <= 0) return 0;
-  return static_cast<double>(measurement.latencies.count()) * kSecond / static_cast<double>(measurement.elapsed);
+  return static_cast<double>(measurement.latencies.Count()) * kSecond / static_cast<double>(measurement.elapsed);
 }
 
 // Tells what was measured: as text at once, as JSON when all is done.
@@ -64,19 +64,19 @@ class BenchPrinter {
   void Add(const char* workload, const Measurement& measurement) {
     const Latencies& latencies = measurement.latencies;
     json_["workloads"].push_back({{"workload", workload},
-                                  {"operations", latencies.count()},
+                                  {"operations", latencies.Count()},
                                   {"elapsed_ns", measurement.elapsed},
                                   {"operations_per_second", PerSecond(measurement)},
                                   {"p50_ns", latencies.Percentile(50)},
                                   {"p99_ns", latencies.Percentile(99)},
-                                  {"longest_ns", latencies.longest()},
+                                  {"longest_ns", latencies.max},
                                   {"errors", measurement.errors}});
     if (as_json_) return;
-    const auto in = [](Duration unit, Duration duration) { return static_cast<double>(duration) / static_cast<double>(unit); };
+    const auto in = [](Duration unit, auto duration) { return static_cast<double>(duration) / static_cast<double>(unit); };
     std::printf("%-14s %7.1f %10llu %10.0f %8.3f %8.3f %10.3f %6llu\n", workload, in(kSecond, measurement.elapsed),
-                static_cast<unsigned long long>(latencies.count()), PerSecond(measurement),
+                static_cast<unsigned long long>(latencies.Count()), PerSecond(measurement),
                 in(kMillisecond, latencies.Percentile(50)), in(kMillisecond, latencies.Percentile(99)),
-                in(kMillisecond, latencies.longest()), static_cast<unsigned long long>(measurement.errors));
+                in(kMillisecond, latencies.max), static_cast<unsigned long long>(measurement.errors));
     std::fflush(stdout);
   }
 
@@ -95,7 +95,7 @@ class BenchProgress {
   BenchProgress(asio::io_context& io, const char* workload, const Measurement& measurement) {
     if (isatty(STDERR_FILENO) == 0) return;
     ticker_.emplace(io, kProgressPeriod, [workload, &measurement] {
-      std::fprintf(stderr, "\r%s: %llu operations ", workload, static_cast<unsigned long long>(measurement.latencies.count()));
+      std::fprintf(stderr, "\r%s: %llu operations ", workload, static_cast<unsigned long long>(measurement.latencies.Count()));
     });
   }
   ~BenchProgress() {
@@ -169,7 +169,7 @@ int RunBench(Context context, const BenchArgs& args) {
       const BenchProgress progress(client.io(), workload->name, measurement);
       early = workload->run(site, &measurement);
     }
-    if (measurement.latencies.count() + measurement.errors > 0) printer.Add(workload->name, measurement);
+    if (measurement.latencies.Count() + measurement.errors > 0) printer.Add(workload->name, measurement);
     if (!measurement.refusal.ok() && !refusal.has_value()) refusal = FailureOf(measurement.refusal);
     if (early.has_value()) break;
   }
