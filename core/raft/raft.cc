@@ -86,6 +86,18 @@ void Raft::OnMessage(Context& ctx, ReplicaId from, ConnId conn, const Message& m
            !latest_round_.Admits(ctx.now, Term(request->term()), request->round(), ElectionMin());
   };
   if (is_outdated(message.As<v1::AppendRequest>()) || is_outdated(message.As<v1::SnapshotChunk>())) return;
+  // A follower's reply reaches its handler only at the leader of the reply's term.
+  const auto on_reply = [&](const auto& reply, auto handler) {
+    const Term theirs(reply.term());
+    if (theirs > term_) {
+      SOMETIMES(ctx.out.probes(), kLeaderSawHigherTerm, role_ == Role::kLeader);
+      BecomeFollower(ctx, theirs, ReplicaId());
+      return;
+    }
+    if (role_ != Role::kLeader || theirs != term_) return;
+    if (!progress_.contains(from)) return;  // no member, as far as this leader knows
+    (this->*handler)(ctx, from, reply);
+  };
   switch (message.kind) {
     case MessageKind::kVoteRequest:
       return OnVoteRequest(ctx, from, conn, *message.As<v1::VoteRequest>());
@@ -94,11 +106,11 @@ void Raft::OnMessage(Context& ctx, ReplicaId from, ConnId conn, const Message& m
     case MessageKind::kAppendRequest:
       return OnAppendRequest(ctx, from, conn, *message.As<v1::AppendRequest>());
     case MessageKind::kAppendReply:
-      return OnAppendReply(ctx, from, *message.As<v1::AppendReply>());
+      return on_reply(*message.As<v1::AppendReply>(), &Raft::OnAppendReply);
     case MessageKind::kSnapshotChunk:
       return OnSnapshotChunk(ctx, from, conn, *message.As<v1::SnapshotChunk>());
     case MessageKind::kSnapshotReply:
-      return OnSnapshotReply(ctx, from, *message.As<v1::SnapshotReply>());
+      return on_reply(*message.As<v1::SnapshotReply>(), &Raft::OnSnapshotReply);
     case MessageKind::kTimeoutNow:
       return OnTimeoutNow(ctx, *message.As<v1::TimeoutNow>());
     default:

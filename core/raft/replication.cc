@@ -231,16 +231,7 @@ bool Raft::StoreEntries(Context& ctx, const v1::AppendRequest& request) {
 }
 
 void Raft::OnAppendReply(Context& ctx, ReplicaId from, const v1::AppendReply& reply) {
-  const Term theirs(reply.term());
-  if (theirs > term_) {
-    SOMETIMES(ctx.out.probes(), kLeaderSawHigherTerm, role_ == Role::kLeader);
-    BecomeFollower(ctx, theirs, ReplicaId());
-    return;
-  }
-  if (role_ != Role::kLeader || theirs != term_) return;
-  Progress* const known = progress_.Find(from);
-  if (known == nullptr) return;  // no member, as far as this leader knows
-  Progress& progress = *known;
+  Progress& progress = *progress_.Find(from);  // OnMessage passes only the replies of members
   CountRound(progress, reply.round());
   if (reply.waits_for_disk()) return;
   progress.heard_at = ctx.now;

@@ -155,16 +155,7 @@ void Raft::FinishInstall(Context& ctx) {
 }
 
 void Raft::OnSnapshotReply(Context& ctx, ReplicaId from, const v1::SnapshotReply& reply) {
-  const Term theirs(reply.term());
-  if (theirs > term_) {
-    SOMETIMES(ctx.out.probes(), kLeaderSawHigherTerm, role_ == Role::kLeader);
-    BecomeFollower(ctx, theirs, ReplicaId());
-    return;
-  }
-  if (role_ != Role::kLeader || theirs != term_) return;
-  Progress* const known = progress_.Find(from);
-  if (known == nullptr) return;  // no member, as far as this leader knows
-  Progress& progress = *known;
+  Progress& progress = *progress_.Find(from);  // OnMessage passes only the replies of members
   progress.heard_at = ctx.now;
   CountRound(progress, reply.round());
   if (progress.state != Progress::kSnapshot || LogIndex(reply.last_index()) != progress.sending.meta.index) return;
