@@ -2,6 +2,7 @@
 
 #include <cstdio>
 
+#include "absl/strings/str_cat.h"
 #include "net_real/base/clock.h"
 #include "ui/terminal/text.h"
 
@@ -17,7 +18,7 @@ Failure RefusalOf(const Context& context, const v1::Command& order, v1::Code cod
   v1::Outcome outcome;
   outcome.set_code(code);
   if (order.kind() == v1::EVICT_SESSION) {
-    const std::string session = "session " + Hex16(order.other());
+    const std::string session = absl::StrCat("session ", absl::Hex(order.other(), absl::kZeroPad16));
     if (code != v1::NOT_FOUND) return FailureOfOutcome(outcome, session);
     return {net_real::kExitConflict, "not_found", "there is no " + session, "see 'bramah sessions list'"};
   }

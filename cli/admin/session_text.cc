@@ -2,6 +2,7 @@
 
 #include <cstdio>
 
+#include "absl/strings/str_cat.h"
 #include "cli/base/zookeeper_text.h"
 #include "core/base/time.h"
 #include "ui/terminal/text.h"
@@ -40,29 +41,29 @@ std::string SessionLine(const v1::SessionState& state) {
   const std::string principal = Escaped(state.principal());
   const std::string remark = RemarkOn(state);
   std::string line(200 + principal.size() + state.address().size() + remark.size(), '\0');
-  const int size = std::snprintf(line.data(), line.size(), kColumns, Hex16(state.session()).c_str(), principal.c_str(),
-                                 Escaped(state.address()).c_str(), std::to_string(state.process_id()).c_str(),
-                                 Tenths(state.lease_ns()).c_str(), std::to_string(state.handles()).c_str(),
-                                 std::to_string(state.locks()).c_str(), std::to_string(state.cached()).c_str(), remark.c_str());
+  const int size =
+      std::snprintf(line.data(), line.size(), kColumns, absl::StrCat(absl::Hex(state.session(), absl::kZeroPad16)).c_str(),
+                    principal.c_str(), Escaped(state.address()).c_str(), std::to_string(state.process_id()).c_str(),
+                    Tenths(state.lease_ns()).c_str(), std::to_string(state.handles()).c_str(),
+                    std::to_string(state.locks()).c_str(), std::to_string(state.cached()).c_str(), remark.c_str());
   line.resize(static_cast<size_t>(size));
   line.erase(line.find_last_not_of(' ') + 1);
   return line;
 }
 
 nlohmann::ordered_json JsonOfSession(const v1::SessionState& state) {
-  nlohmann::ordered_json json = {
-          {"session", Hex16(state.session())},
-          {"principal", state.principal()},
-          {"address", state.address()},
-          {"pid", state.process_id()},
-          {"lease_ms", state.lease_ns() / kMillisecond},
-          {"handles", state.handles()},
-          {"locks", state.locks()},
-          {"older_locks", state.older_locks()},
-          {"waits_for_locks", state.waits()},
-          {"cached", state.cached()},
-          {"holds_up_ms", state.holds_up_ns() / kMillisecond},
-          {"ending", state.ending()}};
+  nlohmann::ordered_json json = {{"session", absl::StrCat(absl::Hex(state.session(), absl::kZeroPad16))},
+                                 {"principal", state.principal()},
+                                 {"address", state.address()},
+                                 {"pid", state.process_id()},
+                                 {"lease_ms", state.lease_ns() / kMillisecond},
+                                 {"handles", state.handles()},
+                                 {"locks", state.locks()},
+                                 {"older_locks", state.older_locks()},
+                                 {"waits_for_locks", state.waits()},
+                                 {"cached", state.cached()},
+                                 {"holds_up_ms", state.holds_up_ns() / kMillisecond},
+                                 {"ending", state.ending()}};
   if (state.zookeeper()) json["zookeeper"] = {{"ephemerals", state.ephemerals()}, {"watches", state.watches()}};
   return json;
 }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "absl/strings/str_cat.h"
 #include "cli/admin/run_procedure.h"
 #include "cli/admin/session_list.h"
 #include "cli/admin/session_text.h"
@@ -58,10 +59,11 @@ int RunEnd(const Context& context, const std::string& text) {
   admin::Procedure procedure = admin::Procedure::EndSession(*id);
   if (auto failure = RunProcedure(context, session, procedure)) return Report(context, *failure);
   const Duration left = (procedure.lease_ns() / kSecond + 1) * kSecond;
+  const std::string ended = absl::StrCat(absl::Hex(*id, absl::kZeroPad16));
   if (context.json) {
-    std::printf("%s\n", JsonText(ordered_json{{"session", Hex16(*id)}, {"ends_within_ms", left / kMillisecond}}).c_str());
+    std::printf("%s\n", JsonText(ordered_json{{"session", ended}, {"ends_within_ms", left / kMillisecond}}).c_str());
   } else {
-    std::printf("session %s ends within %s; its client will be notified\n", Hex16(*id).c_str(), FormatDuration(left).c_str());
+    std::printf("session %s ends within %s; its client will be notified\n", ended.c_str(), FormatDuration(left).c_str());
   }
   return net_real::kExitOk;
 }

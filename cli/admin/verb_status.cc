@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "cli/admin/session_text.h"
 #include "cli/admin/status_problems.h"
 #include "cli/admin/verbs.h"
@@ -128,7 +129,8 @@ ordered_json JsonOf(const CellStatus& status) {
     replicas.back()["tls"] = JsonOfTls(replica.reply, std::chrono::system_clock::now());
     if (replica.reply.has_zookeeper()) replicas.back()["zookeeper"] = JsonOfZooKeeper(replica.reply);
   }
-  return {{"cell", status.cell},     {"cell_id", status.cell_id == 0 ? ordered_json() : ordered_json(Hex16(status.cell_id))},
+  const std::string id = absl::StrCat(absl::Hex(status.cell_id, absl::kZeroPad16));
+  return {{"cell", status.cell},     {"cell_id", status.cell_id == 0 ? ordered_json() : ordered_json(id)},
           {"master", status.master}, {"phase", status.phase},
           {"epoch", status.epoch},   {"lease_max_ns", status.lease_max},
           {"recovery", JsonOfRecovery(status)},
@@ -192,7 +194,7 @@ void PrintProblems(const CellSurvey& survey) {
 
 void PrintText(const CellStatus& status) {
   const std::string master = status.master == 0 ? "none" : std::to_string(status.master);
-  const std::string id = status.cell_id == 0 ? "" : ", id " + Hex16(status.cell_id);
+  const std::string id = status.cell_id == 0 ? "" : absl::StrCat(", id ", absl::Hex(status.cell_id, absl::kZeroPad16));
   std::printf("cell %s: master %s, phase %s, epoch %llu, leases up to %s%s\n",
               status.cell.empty() ? "?" : Escaped(status.cell).c_str(), master.c_str(), Escaped(status.phase).c_str(),
               static_cast<unsigned long long>(status.epoch), TimeText(status.lease_max).c_str(), id.c_str());

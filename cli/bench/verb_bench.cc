@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "asio/io_context.hpp"
 #include "cli/bench/repeater.h"
 #include "cli/bench/verbs.h"
@@ -133,7 +134,7 @@ std::optional<Failure> MakeRoom(const BenchArgs& args) {
 
 // A directory of our own, which goes with the session, and with all that is made in it.
 std::optional<Failure> MakeDirectory(CellSession& session, const BenchArgs& args, const GlobalName& below, std::string* path) {
-  *path = (below.path == "/" ? "" : below.path) + "/bench-" + Hex16(net_real::EntropySeed());
+  *path = absl::StrCat(below.path == "/" ? "" : below.path, "/bench-", absl::Hex(net_real::EntropySeed(), absl::kZeroPad16));
   v1::Command open;
   open.set_kind(v1::OPEN);
   open.set_path(*path);

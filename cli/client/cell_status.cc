@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "ui/terminal/text.h"
+#include "absl/strings/str_cat.h"
 
 namespace bramah::cli {
 namespace {
@@ -61,7 +61,8 @@ std::optional<net_real::Failure> FindMixture(const std::vector<net_real::Replica
   if (groups.size() < 2) return std::nullopt;
   std::string cause = "the endpoints belong to " + std::to_string(groups.size()) + " cells";
   for (size_t i = 0; i < groups.size(); ++i) {
-    const std::string id = groups[i].cell_id == 0 ? "" : " (id " + Hex16(groups[i].cell_id) + ")";
+    const std::string id =
+        groups[i].cell_id == 0 ? "" : absl::StrCat(" (id ", absl::Hex(groups[i].cell_id, absl::kZeroPad16), ")");
     cause += (i == 0 ? ": " : ", ") + groups[i].endpoints + " to '" + groups[i].cell + "'" + id;
   }
   return net_real::Failure{net_real::kExitConfig, "mixed_cells", cause, "pass the endpoints of one cell"};

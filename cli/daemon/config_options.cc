@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_split.h"
 #include "core/base/edit_distance.h"
 #include "net_real/base/input.h"
 #include "ui/terminal/json_text.h"
@@ -173,7 +174,8 @@ Failure ConfigOptions::At(size_t line, const std::string& cause, const std::stri
 
 std::vector<const CLI::Option*> ConfigOptions::NamedIn(const std::string& remedy) const {
   std::vector<const CLI::Option*> named;
-  for (const std::string& word : SplitList(remedy, ' ')) {
+  const std::vector<std::string> words = absl::StrSplit(remedy, ' ', absl::SkipEmpty());
+  for (const std::string& word : words) {
     const CLI::Option* const option = word.starts_with("--") ? Find(word.substr(2, word.find(',') - 2)) : nullptr;
     if (option != nullptr) named.push_back(option);
   }

@@ -32,7 +32,8 @@ TableRows RowsOfLocks(const v1::Outcome& page) {
       for (const v1::LockParty& party : parties) {
         rows.push_back({Escaped(lock.path()), absl::StrCat(state, party.mode() == v1::SHARED ? ", shared" : ""),
                         party.has_age_ns() ? SecondsText(party.age_ns()) : "?", Escaped(party.principal()),
-                        Hex16(party.session()), ClientText(party.address(), party.process_id())});
+                        absl::StrCat(absl::Hex(party.session(), absl::kZeroPad16)),
+                        ClientText(party.address(), party.process_id())});
       }
       const uint32_t listed = static_cast<uint32_t>(parties.size());
       if (count > listed)
@@ -52,9 +53,10 @@ TableRows RowsOfSessions(const v1::Outcome& page, SessionId own) {
     if (state.session() == own.value()) continue;
     const std::string holds_up = state.holds_up_ns() > 0 ? "delaying a write for " + SecondsText(state.holds_up_ns()) : "";
     const std::string remark = state.ending() ? "ending" : holds_up;
-    rows.push_back({Hex16(state.session()), Escaped(state.principal()), ClientText(state.address(), state.process_id()),
-                    SecondsText(state.lease_ns()), std::to_string(state.handles()), std::to_string(state.locks()),
-                    std::to_string(state.waits()), state.zookeeper() ? ZooKeeperText(state) : remark});
+    rows.push_back({absl::StrCat(absl::Hex(state.session(), absl::kZeroPad16)), Escaped(state.principal()),
+                    ClientText(state.address(), state.process_id()), SecondsText(state.lease_ns()),
+                    std::to_string(state.handles()), std::to_string(state.locks()), std::to_string(state.waits()),
+                    state.zookeeper() ? ZooKeeperText(state) : remark});
   }
   return rows;
 }

@@ -141,7 +141,8 @@ class Dashboard {
   }
 
   const Context& context_;
-  const std::string token_ = Hex16(net_real::EntropySeed()) + Hex16(net_real::EntropySeed());
+  const std::string token_ =
+      absl::StrCat(absl::Hex(net_real::EntropySeed(), absl::kZeroPad16), absl::Hex(net_real::EntropySeed(), absl::kZeroPad16));
   MasterPoller master_;
   std::vector<std::string> known_;  // endpoints
   std::vector<std::string> tree_source_;

@@ -2,6 +2,7 @@
 
 #include <cstdio>
 
+#include "absl/strings/str_cat.h"
 #include "cli/client/seat.h"
 #include "core/base/time.h"
 #include "core/base/time_text.h"
@@ -72,7 +73,7 @@ ordered_json JsonOfEntry(LogIndex index, const raft::Entry& entry) {
   const auto command = Parsed<v1::Command>(entry.payload());
   json.update(JsonOfCommand(command));
   if (command.kind() == v1::BATCH) json["changes"] = ChangesOf(command);
-  if (command.session() != 0) json["session"] = Hex16(command.session());
+  if (command.session() != 0) json["session"] = absl::StrCat(absl::Hex(command.session(), absl::kZeroPad16));
   return json;
 }
 

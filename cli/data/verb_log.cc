@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "cli/data/log_entry.h"
 #include "cli/data/verbs.h"
 #include "core/base/time.h"
@@ -119,7 +120,7 @@ ordered_json JsonOfInspection(const Inspection& found, const LogArgs& args) {
   const bool voted = found.hard.has_value();
   return {{"cell", identity.cell},
           {"member", identity.member.value()},
-          {"disk", Hex16(identity.disk_high) + Hex16(identity.disk_low)},
+          {"disk", absl::StrCat(absl::Hex(identity.disk_high, absl::kZeroPad16), absl::Hex(identity.disk_low, absl::kZeroPad16))},
           {"version", found.version},
           {"term", voted ? ordered_json(found.hard->term.value()) : ordered_json()},
           {"vote", voted ? ordered_json(found.hard->vote.value()) : ordered_json()},

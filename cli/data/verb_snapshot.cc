@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "cli/client/cell_status.h"
 #include "cli/client/session.h"
 #include "cli/data/backup_file.h"
@@ -41,17 +42,16 @@ constexpr size_t kShownMax = 1'000;  // differences, as text
 ordered_json JsonOfBackup(const backup::Backup& backup) {
   ordered_json members = ordered_json::array();
   for (const v1::Member& member : backup.configuration.members()) members.push_back({{"id", member.id()}, {"endpoint", member.endpoint()}});
-  ordered_json json = {
-          {"cell", backup.cell.name()},
-          {"cell_id", Hex16(backup.cell.id())},
-          {"incarnation", backup.configuration.incarnation()},
-          {"index", backup.meta.index.value()},
-          {"term", backup.meta.term.value()},
-          {"replica", backup.from.value()},
-          {"nodes", backup.cell.node_count()},
-          {"sessions", backup.cell.session_count()},
-          {"digest", Hex16(backup.cell.digest())},
-          {"members", members}};
+  ordered_json json = {{"cell", backup.cell.name()},
+                       {"cell_id", absl::StrCat(absl::Hex(backup.cell.id(), absl::kZeroPad16))},
+                       {"incarnation", backup.configuration.incarnation()},
+                       {"index", backup.meta.index.value()},
+                       {"term", backup.meta.term.value()},
+                       {"replica", backup.from.value()},
+                       {"nodes", backup.cell.node_count()},
+                       {"sessions", backup.cell.session_count()},
+                       {"digest", absl::StrCat(absl::Hex(backup.cell.digest(), absl::kZeroPad16))},
+                       {"members", members}};
   if (const zk::Store* const store = backup.cell.zookeeper()) {
     json["zookeeper"] = {{"znodes", store->tree().nodes().size()}, {"sessions", store->sessions().size()}};
   }
@@ -64,7 +64,7 @@ void PrintSummary(const Context& context, const std::string& file, const backup:
     return;
   }
   std::printf("%s: cell %s, id %s, incarnation %u\n", Escaped(file).c_str(), Escaped(backup.cell.name()).c_str(),
-              Hex16(backup.cell.id()).c_str(), backup.configuration.incarnation());
+              absl::StrCat(absl::Hex(backup.cell.id(), absl::kZeroPad16)).c_str(), backup.configuration.incarnation());
   std::printf("after entry %llu of term %llu, from replica %u: %zu nodes, %zu sessions\n",
               static_cast<unsigned long long>(backup.meta.index.value()), static_cast<unsigned long long>(backup.meta.term.value()),
               backup.from.value(), backup.cell.node_count(), backup.cell.session_count());

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "bramah/batch.h"
 #include "bramah/handle.h"
 #include "bramah/internal/client/outcome_status.h"
@@ -97,7 +98,8 @@ int Cat(const Context& context, const FileArgs& args, const std::string& name, S
     std::fwrite(file->contents.data(), 1, file->contents.size(), stdout);
     return net_real::kExitOk;
   }
-  ordered_json json = {{"path", args.path}, {"content_generation", file->generation}, {"checksum", Hex16(file->checksum)}};
+  ordered_json json = {{"path", args.path}, {"content_generation", file->generation},
+                       {"checksum", absl::StrCat(absl::Hex(file->checksum, absl::kZeroPad16))}};
   SetBytes(json, file->contents);
   reading.Print(json);
   return net_real::kExitOk;
@@ -261,7 +263,7 @@ int RemoveRecursively(const Context& context, const FileArgs& args, const std::s
 // What Chubby does not show of a node; programs may ask for it.
 void AddHidden(const bramah::Stat& stat, ordered_json& json) {
   json["both"] = stat.both;
-  json["owner"] = Hex16(stat.owner);
+  json["owner"] = absl::StrCat(absl::Hex(stat.owner, absl::kZeroPad16));
   json["content_changed"] = stat.written_at;
   json["changed_at_ns"] = absl::ToUnixNanos(stat.changed);
   json["children_changed"] = stat.children_changed_at;
@@ -278,7 +280,7 @@ int Stat(const Context& context, const FileArgs& args, const std::string& name, 
                        {"instance", stat->instance},
                        {"content_generation", stat->generation},
                        {"content_length", stat->size},
-                       {"checksum", Hex16(stat->checksum)},
+                       {"checksum", absl::StrCat(absl::Hex(stat->checksum, absl::kZeroPad16))},
                        {"child_count", stat->children},
                        {"acl_generation", stat->acl_generation},
                        {"acl_read", stat->acl.read},

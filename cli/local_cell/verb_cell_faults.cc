@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_split.h"
 #include "cli/client/cell_status.h"
 #include "cli/local_cell/local_cell.h"
 #include "cli/local_cell/verbs.h"
@@ -112,7 +113,8 @@ int RunFault(const Context& context, FaultArgs args, const char* what, const cha
 // "1,2": one group; nobody may be in two.
 void TakeGroup(const std::string& text, std::set<uint64_t>* named, ordered_json* groups) {
   ordered_json group = ordered_json::array();
-  for (const std::string& word : SplitList(text, ',')) {
+  const std::vector<std::string> words = absl::StrSplit(text, ',', absl::SkipEmpty());
+  for (const std::string& word : words) {
     const std::optional<uint64_t> number = ParseNumber(word);
     if (!number.has_value() || *number == 0) throw CLI::ValidationError("GROUP", "'" + text + "' is not a list such as 1,2");
     if (!named->insert(*number).second) throw CLI::ValidationError("GROUP", "replica " + word + " is named twice");

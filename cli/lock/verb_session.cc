@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "bramah/internal/client/outcome_status.h"
 #include "cli/client/library.h"
 #include "cli/client/session.h"
@@ -64,9 +65,10 @@ class StatePrinter {
   void Print(const char* state, const CoreEvent& event) {
     const Time at = net_real::Now() - start_;
     if (event.session) session_ = event.session;
+    const std::string session = absl::StrCat(absl::Hex(session_.value(), absl::kZeroPad16));
     if (json_) {
       const ordered_json line = {{"state", state},
-                                 {"session", Hex16(session_.value())},
+                                 {"session", session},
                                  {"epoch", event.epoch.value()},
                                  {"master", event.replica.value()},
                                  {"reason", Reason(event)},
@@ -74,7 +76,7 @@ class StatePrinter {
                                  {"at", FormatDuration(at)}};
       std::printf("%s\n", JsonText(line).c_str());
     } else {
-      std::printf("%8.3fs %s session %s", static_cast<double>(at) / 1e9, state, Hex16(session_.value()).c_str());
+      std::printf("%8.3fs %s session %s", static_cast<double>(at) / 1e9, state, session.c_str());
       if (event.replica) std::printf(" master %u", event.replica.value());
       if (event.epoch) std::printf(" epoch %llu", static_cast<unsigned long long>(event.epoch.value()));
       std::printf("\n");

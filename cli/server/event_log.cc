@@ -1,5 +1,6 @@
 #include "cli/server/event_log.h"
 
+#include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
 #include "core/wire/wire.pb.h"
 #include "ui/terminal/text.h"
@@ -90,14 +91,16 @@ std::string LineOf(const CoreEvent& event) {
     case CoreEvent::kMasterServing: return "master: serving, epoch " + std::to_string(event.epoch.value());
     case CoreEvent::kSnapshotTaken: return "snapshot at " + std::to_string(event.index.value());
     case CoreEvent::kSnapshotInstalled: return "installed a snapshot at " + std::to_string(event.index.value());
-    case CoreEvent::kSessionClosing: return "session " + Hex16(event.session.value()) + " is closing" + WhyClosing(event.reason);
+    case CoreEvent::kSessionClosing:
+      return absl::StrCat("session ", absl::Hex(event.session.value(), absl::kZeroPad16), " is closing") +
+             WhyClosing(event.reason);
     case CoreEvent::kLeaseMaxProposed: return "leases: up to " + std::to_string(event.time / kMillisecond) + " ms";
     case CoreEvent::kClockDoubted: return "resumed from suspend; earlier leases are no longer trusted";
     case CoreEvent::kStoodStill:
       return "this process was paused for " + TimeText(event.time) + "; the pause does not expire any session";
     case CoreEvent::kPeerRefused: return WhyRefused(event);
     case CoreEvent::kWriteTooLarge:
-      return "a write of session " + Hex16(event.session.value()) +
+      return absl::StrCat("a write of session ", absl::Hex(event.session.value(), absl::kZeroPad16)) +
              " is blocked: it is too large for replicas of an earlier release; upgrade all replicas";
     case CoreEvent::kStorageWaits:
       return "out of disk space, file descriptors (ulimit -n) or memory: storage operations are blocked and will be retried";
@@ -128,7 +131,7 @@ nlohmann::ordered_json JsonOf(const CoreEvent& event) {
   add("epoch", event.epoch.value());
   add("other_replica", event.replica.value());
   add("duration_ms", static_cast<uint64_t>(event.time / kMillisecond));
-  if (event.session) json["session"] = Hex16(event.session.value());
+  if (event.session) json["session"] = absl::StrCat(absl::Hex(event.session.value(), absl::kZeroPad16));
   if (event.kind == CoreEvent::kOperatorAction || event.kind == CoreEvent::kOperatorDenied) {
     json["principal"] = event.text;
     json["command"] = event.command == v1::NONE ? "BACKUP" : CommandKind_Name(event.command);

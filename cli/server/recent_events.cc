@@ -1,14 +1,15 @@
 #include "cli/server/recent_events.h"
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 
 void RecentEvents::Add(Time now, const CoreEvent& event, const std::string& line) {
   if (event.kind == CoreEvent::kOperatorAction || event.kind == CoreEvent::kOperatorDenied) return;
   if (kept_.size() == kKept) kept_.pop_front();
-  kept_.push_back({now, event.kind, absl::StrReplaceAll(line, {{"session " + Hex16(event.session.value()), "a session"}})});
+  const std::string session = absl::StrCat("session ", absl::Hex(event.session.value(), absl::kZeroPad16));
+  kept_.push_back({now, event.kind, absl::StrReplaceAll(line, {{session, "a session"}})});
   ++next_;
 }
 

@@ -1,7 +1,6 @@
 #include "cli/server/recent_events.h"
 
 #include "gtest/gtest.h"
-#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {
@@ -29,7 +28,7 @@ TEST(RecentEventsTest, NamesNoPrincipalAndNoSession) {
   events.Add(0, event, "principal 'ann' is no operator");
   event.kind = CoreEvent::kSessionClosing;
   event.session = SessionId(7);
-  events.Add(0, event, "session " + Hex16(7) + " is closing");
+  events.Add(0, event, "session 0000000000000007 is closing");
   v1::StatusReply reply;
   events.Report(0, 1, reply);
   ASSERT_EQ(reply.events_size(), 1);

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_split.h"
 #include "bramah/internal/version/version.h"
 #include "cli/base/wildcard.h"
 #include "cli/daemon/allocator.h"
@@ -43,7 +44,8 @@ const std::map<std::string, Durability> kDurabilities = {
 
 void SetMembers(net_real::ServerOptions& options, const std::string& text) {
   options.members.clear();
-  for (const std::string& member : SplitList(text, ',')) {
+  const std::vector<std::string> members = absl::StrSplit(text, ',', absl::SkipEmpty());
+  for (const std::string& member : members) {
     const auto entry = ParseMemberEntry(member);
     if (!entry.has_value() || !options.members.insert(*entry).second) {
       throw CLI::ValidationError("--members", "'" + member + "' is not ID=host:port with a new ID");
@@ -59,7 +61,8 @@ std::string Principal(const char* option, const std::string& name) {
 
 std::vector<std::string> Principals(const char* option, const std::string& text) {
   std::vector<std::string> names;
-  for (const std::string& name : SplitList(text, ',')) names.push_back(Principal(option, name));
+  const std::vector<std::string> words = absl::StrSplit(text, ',', absl::SkipEmpty());
+  for (const std::string& name : words) names.push_back(Principal(option, name));
   if (names.empty()) throw CLI::ValidationError(option, "the list is empty");
   return names;
 }

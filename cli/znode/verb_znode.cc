@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/time/time.h"
 #include "cli/client/library.h"
@@ -58,11 +59,17 @@ std::string ZnodePermissions(int32_t bits) {
 }
 
 ordered_json ZnodeStatJson(const ZnodeStat& stat) {
-  return {
-      {"czxid", Hex16(stat.czxid)},        {"mzxid", Hex16(stat.mzxid)},        {"pzxid", Hex16(stat.pzxid)},
-      {"ctime", ZnodeDate(stat.ctime_ms)}, {"mtime", ZnodeDate(stat.mtime_ms)}, {"version", stat.version},
-      {"cversion", stat.cversion},         {"aversion", stat.aversion},         {"ephemeral_owner", Hex16(stat.ephemeral_owner)},
-      {"data_length", stat.data_length},   {"child_count", stat.child_count}};
+  return {{"czxid", absl::StrCat(absl::Hex(stat.czxid, absl::kZeroPad16))},
+          {"mzxid", absl::StrCat(absl::Hex(stat.mzxid, absl::kZeroPad16))},
+          {"pzxid", absl::StrCat(absl::Hex(stat.pzxid, absl::kZeroPad16))},
+          {"ctime", ZnodeDate(stat.ctime_ms)},
+          {"mtime", ZnodeDate(stat.mtime_ms)},
+          {"version", stat.version},
+          {"cversion", stat.cversion},
+          {"aversion", stat.aversion},
+          {"ephemeral_owner", absl::StrCat(absl::Hex(stat.ephemeral_owner, absl::kZeroPad16))},
+          {"data_length", stat.data_length},
+          {"child_count", stat.child_count}};
 }
 
 void PrintZnodeListingAsJson(const ZnodeArgs& args, const ZnodeListing& listing) {
@@ -80,7 +87,7 @@ void PrintZnodeListing(const Context& context, const ZnodeArgs& args, const Znod
   for (const auto& [path, stat] : listing.znodes) {
     if (args.list.stats) {
       std::printf("%8d %6d %s %-16s ", stat.data_length, stat.child_count, ZnodeDate(stat.mtime_ms).c_str(),
-                  stat.ephemeral_owner == 0 ? "-" : Hex16(stat.ephemeral_owner).c_str());
+                  stat.ephemeral_owner == 0 ? "-" : absl::StrCat(absl::Hex(stat.ephemeral_owner, absl::kZeroPad16)).c_str());
     }
     std::puts(Escaped(args.list.recursive ? path : zk::NameOf(path)).c_str());
   }

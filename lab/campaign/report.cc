@@ -196,7 +196,7 @@ ordered_json ReportJson(const Tally& tally, const ReportArgs& args) {
                        {"seeds_left_out", LeftOutJson(tally.left_out())},
                        {"events", tally.totals().events},
                        {"simulated_seconds", tally.totals().simulated_seconds},
-                       {"suite_hash", Hex16(tally.SuiteHash())},
+                       {"suite_hash", absl::StrCat(absl::Hex(tally.SuiteHash(), absl::kZeroPad16))},
                        {"violations", violations},
                        {"groups", GroupsJson(tally, args)},
                        {"inconclusive", inconclusive},

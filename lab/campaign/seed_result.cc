@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
 #include "core/base/hash.h"
 #include "nlohmann/json.hpp"
 #include "ui/terminal/json_text.h"
-#include "ui/terminal/text.h"
 
 namespace bramah::lab {
 namespace {
@@ -186,16 +186,20 @@ std::string FormatSeedResult(const SeedResult& result) {
   const sim::RunResult& run = result.run;
   std::string probes;
   const Probes positioned = ProbesByPosition(run.probes.words());
-  for (size_t first = 0; first < kProbesByPosition; first += 64) probes += Hex16(positioned.words().at(first / 64));
-  nlohmann::ordered_json json = {{"seed", std::to_string(result.seed)}, {"verdict", VerdictName(run.verdict)},
-                                 {"hash", Hex16(run.trace_hash)},       {"events", run.events},
-                                 {"simulated_ns", run.simulated},       {"probes", probes},
+  for (size_t first = 0; first < kProbesByPosition; first += 64)
+    absl::StrAppend(&probes, absl::Hex(positioned.words().at(first / 64), absl::kZeroPad16));
+  nlohmann::ordered_json json = {{"seed", std::to_string(result.seed)},
+                                 {"verdict", VerdictName(run.verdict)},
+                                 {"hash", absl::StrCat(absl::Hex(run.trace_hash, absl::kZeroPad16))},
+                                 {"events", run.events},
+                                 {"simulated_ns", run.simulated},
+                                 {"probes", probes},
                                  {"faults", run.faults_struck}};
   if (!result.profile.empty()) json["profile"] = result.profile;
   if (run.excuses.undetectable_mistakes > 0) json["undetectable_mistakes"] = run.excuses.undetectable_mistakes;
   if (run.excuses.lossy_restores > 0) json["lossy_restores"] = run.excuses.lossy_restores;
   if (const std::vector<std::string> named = NamedProbesOf(result); !named.empty()) json["named_probes"] = named;
-  if (result.schedule != 0) json["schedule"] = Hex16(result.schedule);
+  if (result.schedule != 0) json["schedule"] = absl::StrCat(absl::Hex(result.schedule, absl::kZeroPad16));
   if (result.left_out) json["left_out"] = true;
   WriteFigures(run, json);
   WriteMeasures(run.measures, json);

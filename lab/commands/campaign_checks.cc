@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "core/base/hash.h"
 #include "lab/campaign/report.h"
 #include "lab/commands/plan_file.h"
@@ -12,7 +13,6 @@
 #include "lab/commands/shrink_in_workers.h"
 #include "net_real/base/input.h"
 #include "ui/terminal/interrupt.h"
-#include "ui/terminal/text.h"
 
 namespace bramah::lab {
 namespace {
@@ -48,7 +48,8 @@ v1::Plan ShrinkFailureOfGroup(v1::Plan plan, const SimArgs& args) {
 
 std::string BuildId() {
   std::string bytes;
-  return net_real::ReadInputFile("/proc/self/exe", size_t{1} << 32, &bytes).has_value() ? "unknown" : Hex16(Hash64(bytes));
+  if (net_real::ReadInputFile("/proc/self/exe", size_t{1} << 32, &bytes).has_value()) return "unknown";
+  return absl::StrCat(absl::Hex(Hash64(bytes), absl::kZeroPad16));
 }
 
 std::optional<Failure> RunCanary() {

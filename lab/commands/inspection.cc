@@ -13,6 +13,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_split.h"
 #include "core/base/edit_distance.h"
 #include "core/base/time_text.h"
 #include "lab/campaign/report.h"
@@ -205,7 +206,7 @@ void ParseUntilOption(const std::string& text, InspectArgs& args) {
 void AddInspectFlags(CLI::App& verb, InspectArgs& args, const std::vector<CLI::Option*>& others) {
   const auto set_until = [&args](const std::string& text) { ParseUntilOption(text, args); };
   const auto set_state = [&args](const std::string& text) {
-    args.state = SplitList(Keyword(text), ',');
+    args.state = absl::StrSplit(Keyword(text), ',', absl::SkipEmpty());
     if (args.state.empty()) throw CLI::ValidationError("--state", "it names no process; write r1, c2, master or all");
   };
   const std::vector<CLI::Option*> own = {

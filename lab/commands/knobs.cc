@@ -106,7 +106,8 @@ absl::StatusOr<std::vector<FieldSetting>> ParseVariation(std::string_view text) 
   const size_t equals = text.find('=');
   const std::string_view list = equals == text.npos ? std::string_view("") : text.substr(equals + 1);
   std::vector<FieldSetting> settings;
-  for (const std::string& typed : SplitList(list, ',')) {
+  const std::vector<std::string> values = absl::StrSplit(std::string(list), ',', absl::SkipEmpty());
+  for (const std::string& typed : values) {
     const absl::StatusOr<FieldSetting> setting = SettingOfFields(*fields, typed);
     if (!setting.ok()) return setting.status();
     settings.push_back(*setting);

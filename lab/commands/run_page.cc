@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "bramah/internal/version/version.h"
 #include "lab/campaign/figures.h"
 #include "lab/campaign/seed_result.h"
@@ -13,7 +14,6 @@
 #include "sim/record/record.h"
 #include "sim/record/recording_json.h"
 #include "ui/pages/page.h"
-#include "ui/terminal/text.h"
 
 namespace bramah::lab {
 namespace {
@@ -29,7 +29,7 @@ std::string RenderRecording(const sim::Recording& recording, const v1::Plan& pla
     Figures::Of(recording.result).AddTo(data);
     data["version"] = Version();
     data["repro"] = repro;
-    data["trace_hash"] = Hex16(recording.result.trace_hash);
+    data["trace_hash"] = absl::StrCat(absl::Hex(recording.result.trace_hash, absl::kZeroPad16));
     const bool has_plan = plan_text.size() <= kPagePlanBytesMax && items > kPageItemsMax / 64;
     data["plan"] = has_plan ? plan_text : "";
     if (!has_plan) data["left_out"].push_back("The plan is too large for this page.");

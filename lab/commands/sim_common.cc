@@ -6,6 +6,7 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "bramah/internal/version/version.h"
 #include "lab/campaign/report.h"
 #include "lab/commands/knobs.h"
@@ -88,7 +89,8 @@ std::optional<Failure> PassSizesToGenerator(SimArgs& args) {
 
 void AddCheckerFlags(CLI::App& verb, SimArgs& args) {
   const auto set = [&args](const std::vector<std::string>& lists) {
-    const absl::StatusOr<std::vector<std::string>> ids = ExpandCheckerFamilies(SplitList(absl::StrJoin(lists, ","), ','));
+    const std::vector<std::string> words = absl::StrSplit(absl::StrJoin(lists, ","), ',', absl::SkipEmpty());
+    const absl::StatusOr<std::vector<std::string>> ids = ExpandCheckerFamilies(words);
     if (!ids.ok()) throw CLI::ValidationError("--ignore", std::string(ids.status().message()));
     args.run.ignored = *ids;
   };
@@ -96,7 +98,7 @@ void AddCheckerFlags(CLI::App& verb, SimArgs& args) {
                                                      "Checkers to ignore, to see what others find; 'raft.*' is a family")
       ->type_name("CHECKER,...");
   const auto refuse = [&args](const std::vector<std::string>& lists) {
-    args.run.refused_excuses = SplitList(absl::StrJoin(lists, ","), ',');
+    args.run.refused_excuses = absl::StrSplit(absl::StrJoin(lists, ","), ',', absl::SkipEmpty());
     for (const std::string& id : args.run.refused_excuses) {
       if (!sim::FindExcuse(id).has_value())
         throw CLI::ValidationError("--no-excuse", "unknown excuse '" + id + "'; see 'bramah sim list excuses'");

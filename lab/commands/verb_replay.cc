@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "bramah/internal/version/version.h"
@@ -70,20 +71,19 @@ nlohmann::ordered_json ReplayJson(const Replay& replay, const ReplayArgs& args) 
   for (const sim::Violation& violation : replay.result.violations)
     violations.push_back(ViolationJson(violation, replay.plan.seed(), ReproLine(args.sim)));
   const double wall = Seconds(replay.wall);
-  nlohmann::ordered_json json = {
-      {"verdict", VerdictName(replay.result.verdict)},
-      {"trace_hash", Hex16(replay.result.trace_hash)},
-      {"violations", violations},
-      {"events", replay.result.events},
-      {"events_per_second", Ratio(static_cast<double>(replay.result.events), wall)},
-      {"simulated_seconds", Seconds(replay.result.simulated)},
-      {"wall_seconds", wall},
-      {"simulated_to_wall", Ratio(Seconds(replay.result.simulated), wall)},
-      {"note", replay.result.note},
-      {"faults", replay.summary.faults()},
-      {"calls", replay.summary.calls()},
-      {"never_happened", replay.NeverHappened()},
-      {"version", Version()}};
+  nlohmann::ordered_json json = {{"verdict", VerdictName(replay.result.verdict)},
+                                 {"trace_hash", absl::StrCat(absl::Hex(replay.result.trace_hash, absl::kZeroPad16))},
+                                 {"violations", violations},
+                                 {"events", replay.result.events},
+                                 {"events_per_second", Ratio(static_cast<double>(replay.result.events), wall)},
+                                 {"simulated_seconds", Seconds(replay.result.simulated)},
+                                 {"wall_seconds", wall},
+                                 {"simulated_to_wall", Ratio(Seconds(replay.result.simulated), wall)},
+                                 {"note", replay.result.note},
+                                 {"faults", replay.summary.faults()},
+                                 {"calls", replay.summary.calls()},
+                                 {"never_happened", replay.NeverHappened()},
+                                 {"version", Version()}};
   Figures::Of(replay.result).AddTo(json);
   return json;
 }
@@ -104,10 +104,11 @@ void PrintReplaySummary(const Replay& replay, const ReplayArgs& args) {
     absl::PrintF("%s at %s: %s\n", violation.checker, TimeText(violation.at), Escaped(sim::ReadableText(violation.message)));
   }
   const std::string note = replay.result.note.empty() ? "" : " (" + Escaped(replay.result.note) + ")";
+  const std::string hash = absl::StrCat(absl::Hex(replay.result.trace_hash, absl::kZeroPad16));
   absl::PrintF("%s%s: %d events, %.1f simulated seconds, trace hash %s\n", VerdictName(replay.result.verdict), note,
-               replay.result.events, Seconds(replay.result.simulated), Hex16(replay.result.trace_hash));
+               replay.result.events, Seconds(replay.result.simulated), hash);
   const std::string& recorded = replay.plan.trace_hash();
-  if (!recorded.empty() && recorded != Hex16(replay.result.trace_hash))
+  if (!recorded.empty() && recorded != hash)
     absl::PrintF("the plan recorded trace hash %s: the build, the plan or the options have changed\n", Escaped(recorded));
   if (replay.result.verdict != sim::Verdict::kOk) absl::PrintF("    %s\n", ReproLine(args.sim));
 }

@@ -175,7 +175,7 @@ class SweepRun {
       v1::Plan& plan = given_.emplace(args_.plan.value_or(v1::Plan()));
       if (auto failure = args_.plan.has_value() ? std::nullopt : LoadPlanFile(context_, args_.sim, args_.sim.plan_file, plan))
         return failure;
-      shard_.header.plan = Hex16(Hash64(sim::FormatPlan(plan)));
+      shard_.header.plan = absl::StrCat(absl::Hex(Hash64(sim::FormatPlan(plan)), absl::kZeroPad16));
     }
     const absl::StatusOr<v1::Plan> first = UnchangedPlanOf(shard_.header.seeds.first);
     return first.ok() ? std::nullopt

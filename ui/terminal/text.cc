@@ -154,22 +154,6 @@ std::optional<std::pair<uint32_t, std::string>> ParseMemberEntry(std::string_vie
   return std::pair(static_cast<uint32_t>(id), std::string(net_real::Trimmed(text.substr(equals + 1))));
 }
 
-std::vector<std::string> SplitList(std::string_view text, char separator) {
-  std::vector<std::string> parts;
-  while (!text.empty()) {
-    const size_t end = std::min(text.find(separator), text.size());
-    if (end > 0) parts.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return parts;
-}
-
-std::string Hex16(uint64_t value) {
-  char text[17];
-  std::snprintf(text, sizeof(text), "%016llx", static_cast<unsigned long long>(value));
-  return text;
-}
-
 bool HasControls(std::string_view text) {
   while (!text.empty()) {
     const Character first = FirstCharacter(text);

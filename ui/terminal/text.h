@@ -1,4 +1,4 @@
-// Words of the command line: durations, seeds, lists, numbers. Every parser here ignores white space around its value. Pure.
+// Words of the command line: durations, seeds, numbers. Every parser here ignores white space around its value. Pure.
 #ifndef BRAMAH_UI_TERMINAL_TEXT_H_
 #define BRAMAH_UI_TERMINAL_TEXT_H_
 
@@ -7,7 +7,6 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "core/base/time.h"
 
@@ -40,10 +39,6 @@ std::string Keyword(std::string_view text);
 // "4=host:port": an id from 1 to 2^32 - 1, and what follows the '='. The caller validates that endpoint.
 std::optional<std::pair<uint32_t, std::string>> ParseMemberEntry(std::string_view text);
 
-// Splits at exactly `separator`, and leaves out empty parts. For lists that people type, see net_real::SplitWords.
-std::vector<std::string> SplitList(std::string_view text, char separator);
-// 16 hexadecimal digits.
-std::string Hex16(uint64_t value);
 // Whether there are control characters in it, U+0080 to U+009F included.
 bool HasControls(std::string_view text);
 std::string Base64(std::string_view bytes);

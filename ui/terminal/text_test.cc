@@ -72,11 +72,6 @@ TEST(TextTest, ReadsBooleans) {
   for (const char* text : {"", "perhaps", "1x"}) EXPECT_FALSE(ParseBoolean(text).has_value()) << text;
 }
 
-TEST(TextTest, SplitsLists) {
-  EXPECT_EQ(SplitList("a,b,,c,", ','), (std::vector<std::string>{"a", "b", "c"}));
-  EXPECT_TRUE(SplitList("", ',').empty());
-}
-
 TEST(TextTest, OnlyWellFormedUtf8Passes) {
   const std::string text = "gr\xc3\xbc\xc3\x9f\x65 \xe2\x82\xac \xf0\x9f\x94\x92";
   EXPECT_EQ(OneLine(text), text);
@@ -94,7 +89,6 @@ TEST(TextTest, EncodesBase64) {
 
 TEST(TextTest, ErrorsStayOnOneLine) {
   EXPECT_EQ(OneLine("a\nb\tc\n"), "a b c");
-  EXPECT_EQ(Hex16(255), "00000000000000ff");
 }
 
 TEST(TextTest, IntegersAreUnambiguousAndFit) {

@@ -7,6 +7,7 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
@@ -44,7 +45,8 @@ std::string PercentDecoded(const std::string& encoded) {
 // Returns nothing unless VariantDirectoryName makes `name` from one or two coordinates.
 std::vector<Coordinate> CoordinatesOfDirectory(const std::string& name) {
   std::vector<Coordinate> coordinates;
-  for (const std::string& part : SplitList(name, ',')) {
+  const std::vector<std::string> parts = absl::StrSplit(name, ',', absl::SkipEmpty());
+  for (const std::string& part : parts) {
     const std::pair<std::string, std::string> sides = absl::StrSplit(part, absl::MaxSplits('=', 1));
     coordinates.push_back({sides.first, PercentDecoded(sides.second)});
   }
@@ -130,7 +132,7 @@ std::string VariantDirectoryName(const std::vector<Coordinate>& coordinates) {
     *name += coordinate.name + "=" + PercentEncoded(coordinate.text);
   });
   if (whole.size() <= kVariantDirectoryBytesKept) return whole;
-  return whole.substr(0, kVariantDirectoryBytesKept) + "~" + Hex16(Hash64(whole));
+  return absl::StrCat(whole.substr(0, kVariantDirectoryBytesKept), "~", absl::Hex(Hash64(whole), absl::kZeroPad16));
 }
 
 std::vector<Variant> VariantsOfDirectories(const std::vector<std::string>& directories) {
