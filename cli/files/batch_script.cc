@@ -27,7 +27,7 @@ const char* const kBatchGrammar =
     "PATH, or 'put /ls/local/my file new' when a file named 'my file' exists.\n\n"
     "Every line is checked against the state before the batch. So no line can depend on another, as a file does on its\n"
     "new directory, and no two can change the same node.\n\n"
-    "The script may be UTF-8 or UTF-16, with any consistent style of line endings.";
+    "The script may be UTF-8, or UTF-16 with a byte-order mark. It may have any consistent style of line endings.";
 
 namespace {
 

@@ -11,6 +11,7 @@
 #include <cwchar>
 #include <locale>
 #include <string_view>
+#include <utility>
 
 namespace bramah::net_real {
 namespace {
@@ -20,15 +21,13 @@ Failure CannotRead(const std::string& name, int error) {
   return {kExitIo, "io", "cannot read " + name + ": " + std::strerror(error), remedy};
 }
 
-// Nothing if it is no UTF-16.
-std::optional<std::string> Utf8OfUtf16(std::string_view bytes, bool big_endian) {
+// Nothing if it is no UTF-16. REQUIRES: `bytes` begin with a byte-order mark, which becomes that of UTF-8.
+// iconv would need glibc's conversion modules, which the container image lacks.
+std::optional<std::string> Utf8OfUtf16(std::string_view bytes) {
   if (bytes.size() % 2 != 0) return std::nullopt;
-  std::u16string units;
-  for (size_t i = 0; i < bytes.size(); i += 2) {
-    const auto high = static_cast<unsigned char>(bytes[big_endian ? i : i + 1]);
-    const auto low = static_cast<unsigned char>(bytes[big_endian ? i + 1 : i]);
-    units += static_cast<char16_t>(high << 8 | low);
-  }
+  std::u16string units(bytes.size() / 2, u' ');
+  std::memcpy(units.data(), bytes.data(), bytes.size());
+  if (units[0] != u'\ufeff') swab(bytes.data(), units.data(), static_cast<ssize_t>(bytes.size()));
   using Converter = std::codecvt<char16_t, char8_t, std::mbstate_t>;
   std::u8string text(3 * units.size(), u8' ');
   std::mbstate_t state{};
@@ -86,20 +85,17 @@ std::optional<Failure> ReadInputFile(const std::string& path, size_t most, std::
 }
 
 std::optional<Failure> DecodeText(const std::string& name, std::string* text) {
-  const std::string_view bytes = *text;
-  if (bytes.starts_with("\xef\xbb\xbf")) {
-    text->erase(0, 3);
-    return std::nullopt;
+  const auto refusal = [&name](const std::string& what) {
+    return Failure{kExitBadData, "bad_encoding", name + " " + what, "save it as UTF-8"};
+  };
+  if (text->starts_with("\xff\xfe") || text->starts_with("\xfe\xff")) {
+    std::optional<std::string> decoded = Utf8OfUtf16(*text);
+    if (!decoded.has_value()) return refusal("has the byte-order mark of UTF-16, but is not valid UTF-16");
+    *text = std::move(*decoded);
   }
-  const bool marked = bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff");
-  // Some programs leave the mark out. Every text begins with an ASCII character here, which has a zero beside it then.
-  if (!marked && (bytes.size() < 2 || (bytes[0] != '\0' && bytes[1] != '\0'))) return std::nullopt;
-  const bool big_endian = bytes[0] == (marked ? '\xfe' : '\0');
-  const std::optional<std::string> decoded = Utf8OfUtf16(bytes.substr(marked ? 2 : 0), big_endian);
-  if (!decoded.has_value() || decoded->find('\0') != std::string::npos)
-    return Failure{kExitBadData, "bad_encoding", name + " looks like UTF-16 or UTF-32, but cannot be decoded",
-                   "save it as UTF-8"};
-  *text = *decoded;
+  if (text->find('\0') != std::string::npos)
+    return refusal("contains NUL bytes, so it is binary, UTF-32, or UTF-16 without a byte-order mark");
+  if (text->starts_with("\xef\xbb\xbf")) text->erase(0, 3);
   return std::nullopt;
 }
 

@@ -18,8 +18,9 @@ std::optional<Failure> ReadInput(int fd, const std::string& name, size_t most, s
 // The same with the file `path`, or standard input if that is "-".
 std::optional<Failure> ReadInputFile(const std::string& path, size_t most, std::string* bytes, std::string_view magic = "");
 
-// Makes UTF-8 without a byte-order mark of what editors save as text: UTF-8, or UTF-16 of either order. Bytes that say nothing of
-// being UTF-16 stay as they are. Exit 65 for what begins as UTF-16 or UTF-32 and cannot be read so. Line ends stay.
+// Makes UTF-8 without a byte-order mark of what editors save as text: UTF-8 with or without a mark, or UTF-16 of either order
+// with one. Other bytes stay as they are, and so do line ends. Exit 65, "bad_encoding", for malformed UTF-16, and for a text
+// with a NUL, which is how UTF-32 and UTF-16 without a mark appear.
 std::optional<Failure> DecodeText(const std::string& name, std::string* text);
 // ReadInput and DecodeText. In a text without line feeds, carriage returns become line feeds.
 std::optional<Failure> ReadText(int fd, const std::string& name, size_t most, std::string* text);

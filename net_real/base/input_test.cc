@@ -24,19 +24,20 @@ TEST(InputTest, ReadsTextAsEditorsSaveIt) {
                     "a\0\xe9\0\x3d\xd8\x12\xdd"s),
             "a\xc3\xa9\xf0\x9f\x94\x92");
   EXPECT_EQ(Decoded("\xfe\xff\0a\0\xe9\xd8\x3d\xdd\x12"s), "a\xc3\xa9\xf0\x9f\x94\x92");
-  EXPECT_EQ(Decoded("a\0b\0"s), "ab");
-  EXPECT_EQ(Decoded("\0a\0b"s), "ab");
-  for (const std::string& text : {""s, "a"s, "caf\xe9"s, "ab\0c"s}) EXPECT_EQ(Decoded(text), text);
+  EXPECT_EQ(Decoded("\xff\xfe"), "");
+  for (const std::string& text : {""s, "a"s, "caf\xe9"s}) EXPECT_EQ(Decoded(text), text);
 }
 
-TEST(InputTest, SaysThatAnEncodingIsNotKnown) {
-  const std::string refusal = "bad_encoding: x.txt looks like UTF-16 or UTF-32, but cannot be decoded";
-  for (const std::string& text : {"\xff\xfe"
-                                  "a"s,
-                                  "\xff\xfe\x3d\xd8"s, "\xff\xfe\0\0a\0\0\0"s, "a\0b"s,
-                                  "\0"s
-                                  "a\0"s})
-    EXPECT_EQ(Decoded(text), refusal);
+TEST(InputTest, RefusesMalformedUtf16) {
+  for (const std::string& text : {"\xff\xfez"s, "\xff\xfe\x3d\xd8"s, "\xff\xfe\x3d\xd8z\0"s, "\xfe\xff\xdd\x12"s})
+    EXPECT_EQ(Decoded(text), "bad_encoding: x.txt has the byte-order mark of UTF-16, but is not valid UTF-16");
+}
+
+TEST(InputTest, DoesNotGuessAnEncoding) {
+  for (const std::string& text : {"a\0b\0"s, "\0a\0b"s, "ab\0c"s, "\xff\xfe\0\0a\0\0\0"s, "\0\0\xfe\xff\0\0\0a"s}) {
+    EXPECT_EQ(Decoded(text),
+              "bad_encoding: x.txt contains NUL bytes, so it is binary, UTF-32, or UTF-16 without a byte-order mark");
+  }
 }
 
 TEST(InputTest, AFileThatIsTooLargeIsNotCut) {
