@@ -3,7 +3,7 @@
 namespace bramah::cli {
 
 std::optional<Failure> ForEachSession(CellSession& session, const std::function<void(const v1::SessionState&)>& visit,
-                                      bool* own_only) {
+                                      bool* own_only, const std::function<void()>& after_page) {
   const uint64_t own = session.client().view().session.value();
   v1::Command question;
   question.set_kind(v1::GET_SESSIONS);
@@ -15,6 +15,7 @@ std::optional<Failure> ForEachSession(CellSession& session, const std::function<
       if (state.session() != own) visit(state);
       question.set_other(state.session());
     }
+    if (after_page) after_page();
     if (!page.more() || page.sessions().empty()) return std::nullopt;
   }
 }

@@ -11,9 +11,10 @@
 namespace bramah::cli {
 
 // Calls `visit` with every session but this command's own. Sets `*own_only`, unless null, if the client is no operator and
-// sees only the sessions of its principal. REQUIRES: `session` is open.
+// sees only the sessions of its principal. Calls `after_page`, unless empty, before it waits for the next page and after the
+// last. REQUIRES: `session` is open.
 std::optional<Failure> ForEachSession(CellSession& session, const std::function<void(const v1::SessionState&)>& visit,
-                                      bool* own_only = nullptr);
+                                      bool* own_only = nullptr, const std::function<void()>& after_page = {});
 
 }  // namespace bramah::cli
 

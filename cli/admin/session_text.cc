@@ -1,16 +1,14 @@
 #include "cli/admin/session_text.h"
 
 #include <cstdio>
+#include <string>
 
 #include "absl/strings/str_cat.h"
 #include "cli/base/zookeeper_text.h"
 #include "core/base/time.h"
-#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {
-
-constexpr char kColumns[] = "%-16s %-12s %-21s %-8s %-6s %-7s %-5s %-6s %s";
 
 // To a tenth of a second, which is all that anybody wants to know.
 std::string Tenths(Duration duration) {
@@ -31,24 +29,20 @@ std::string RemarkOn(const v1::SessionState& state) {
 
 }  // namespace
 
-std::string SessionHeading() {
-  char line[160];
-  std::snprintf(line, sizeof(line), kColumns, "SESSION", "PRINCIPAL", "ADDRESS", "PID", "LEASE", "HANDLES", "LOCKS", "CACHED", "STATE");
-  return line;
+TextTable::Row SessionHeading() {
+  return {"SESSION", "PRINCIPAL", "ADDRESS", "PID", "LEASE", "HANDLES", "LOCKS", "CACHED", "STATE"};
 }
 
-std::string SessionLine(const v1::SessionState& state) {
-  const std::string principal = Escaped(state.principal());
-  const std::string remark = RemarkOn(state);
-  std::string line(200 + principal.size() + state.address().size() + remark.size(), '\0');
-  const int size =
-      std::snprintf(line.data(), line.size(), kColumns, absl::StrCat(absl::Hex(state.session(), absl::kZeroPad16)).c_str(),
-                    principal.c_str(), Escaped(state.address()).c_str(), std::to_string(state.process_id()).c_str(),
-                    Tenths(state.lease_ns()).c_str(), std::to_string(state.handles()).c_str(),
-                    std::to_string(state.locks()).c_str(), std::to_string(state.cached()).c_str(), remark.c_str());
-  line.resize(static_cast<size_t>(size));
-  line.erase(line.find_last_not_of(' ') + 1);
-  return line;
+TextTable::Row SessionRow(const v1::SessionState& state) {
+  return {absl::StrCat(absl::Hex(state.session(), absl::kZeroPad16)),
+          state.principal(),
+          state.address(),
+          std::to_string(state.process_id()),
+          Tenths(state.lease_ns()),
+          std::to_string(state.handles()),
+          std::to_string(state.locks()),
+          std::to_string(state.cached()),
+          RemarkOn(state)};
 }
 
 nlohmann::ordered_json JsonOfSession(const v1::SessionState& state) {

@@ -2,16 +2,15 @@
 #ifndef BRAMAH_CLI_ADMIN_SESSION_TEXT_H_
 #define BRAMAH_CLI_ADMIN_SESSION_TEXT_H_
 
-#include <string>
-
 #include "core/wire/wire.pb.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 
-// The columns of SessionLine.
-std::string SessionHeading();
-std::string SessionLine(const v1::SessionState& state);
+// The columns of SessionRow.
+TextTable::Row SessionHeading();
+TextTable::Row SessionRow(const v1::SessionState& state);
 nlohmann::ordered_json JsonOfSession(const v1::SessionState& state);
 
 }  // namespace bramah::cli

@@ -23,6 +23,7 @@
 #include "ui/terminal/context.h"
 #include "ui/terminal/json_text.h"
 #include "ui/terminal/text.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 namespace {
@@ -64,14 +65,12 @@ void Print(const Context& context, const v1::Outcome& cell) {
     std::printf("%s\n", JsonText(whole, 2).c_str());
     return;
   }
-  int width = kEndpointWidthMin;
-  for (const v1::Member& member : cell.configuration().members())
-    width = std::max(width, static_cast<int>(member.endpoint().size()));
-  std::printf("%-4s %-*s %-8s %-8s %s\n", "ID", width, "ENDPOINT", "SEAT", "BEHIND", "STATE");
-  ForEachMember(cell, [width](const v1::Member& member, const v1::MemberState& state) {
-    std::printf("%-4u %-*s %-8s %-8llu %s\n", member.id(), width, Escaped(member.endpoint()).c_str(), SeatOf(member),
-                static_cast<unsigned long long>(state.behind()), StateOf(state).c_str());
+  TextTable table;
+  table.Add({"ID", "ENDPOINT", "SEAT", "BEHIND", "STATE"});
+  ForEachMember(cell, [&table](const v1::Member& member, const v1::MemberState& state) {
+    table.Add({std::to_string(member.id()), member.endpoint(), SeatOf(member), std::to_string(state.behind()), StateOf(state)});
   });
+  table.Print();
 }
 
 // "4=host:port"

@@ -16,6 +16,7 @@
 #include "ui/terminal/context.h"
 #include "ui/terminal/json_text.h"
 #include "ui/terminal/text.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 namespace {
@@ -34,17 +35,18 @@ int RunSessions(const Context& context, bool only_waited_for) {
   CellSession session(context, "local");
   if (auto failure = session.Open()) return Report(context, *failure);
   ordered_json list = ordered_json::array();
-  if (!context.json) std::printf("%s\n", SessionHeading().c_str());
+  TextTable table;
+  if (!context.json) table.Add(SessionHeading());
   const auto show = [&](const v1::SessionState& state) {
     if (only_waited_for && state.holds_up_ns() == 0) return;
     if (context.json) {
       list.push_back(JsonOfSession(state));
     } else {
-      std::printf("%s\n", SessionLine(state).c_str());
+      table.Add(SessionRow(state));
     }
   };
   bool own_only = false;
-  if (auto failure = ForEachSession(session, show, &own_only)) return Report(context, *failure);
+  if (auto failure = ForEachSession(session, show, &own_only, [&table] { table.Print(); })) return Report(context, *failure);
   if (own_only) Warn(context, NoOperator(context).cause + ", so only its own sessions are listed", NoOperator(context).remedy);
   if (context.json) std::printf("%s\n", JsonText(ordered_json{{"sessions", list}}, 2).c_str());
   return net_real::kExitOk;

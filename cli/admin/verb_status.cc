@@ -19,6 +19,7 @@
 #include "ui/terminal/context.h"
 #include "ui/terminal/json_text.h"
 #include "ui/terminal/text.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 namespace {
@@ -153,10 +154,12 @@ void PrintRecovery(const CellStatus& status) {
                 patience.c_str());
     return;
   }
-  std::printf("master %u serves within %s: waiting for %llu sessions whose clients may still read from their caches\n%s\n",
-              status.master, patience.c_str(), static_cast<unsigned long long>(master->awaited_count()),
-              SessionHeading().c_str());
-  for (const v1::SessionState& state : master->awaited()) std::printf("%s\n", SessionLine(state).c_str());
+  std::printf("master %u serves within %s: waiting for %llu sessions whose clients may still read from their caches\n",
+              status.master, patience.c_str(), static_cast<unsigned long long>(master->awaited_count()));
+  TextTable table;
+  table.Add(SessionHeading());
+  for (const v1::SessionState& state : master->awaited()) table.Add(SessionRow(state));
+  table.Print();
 }
 
 // Members that the master misses, also those at none of the endpoints that were asked.
@@ -198,23 +201,19 @@ void PrintText(const CellStatus& status) {
   std::printf("cell %s: master %s, phase %s, epoch %llu, leases up to %s%s\n",
               status.cell.empty() ? "?" : Escaped(status.cell).c_str(), master.c_str(), Escaped(status.phase).c_str(),
               static_cast<unsigned long long>(status.epoch), TimeText(status.lease_max).c_str(), id.c_str());
-  const int width = EndpointWidth(status.replicas);
-  std::printf("%-4s %-*s %-8s %-10s %-6s %-8s %-8s %s\n", "ID", width, "ENDPOINT", "PID", "ROLE", "TERM", "COMMIT", "APPLIED",
-              "VERSION");
+  TextTable table;
+  table.Add({"ID", "ENDPOINT", "PID", "ROLE", "TERM", "COMMIT", "APPLIED", "VERSION"});
   for (const net_real::ReplicaStatus& replica : status.replicas) {
-    const std::string endpoint = Escaped(replica.endpoint);
     if (!replica.reachable) {
-      std::printf("%-4s %-*s %s\n", "?", width, endpoint.c_str(),
-                  replica.refusal.empty() ? "unreachable" : ("refuses: " + Escaped(replica.refusal)).c_str());
+      table.Add({"?", replica.endpoint, replica.refusal.empty() ? "unreachable" : "refuses: " + replica.refusal});
       continue;
     }
-    std::printf("%-4u %-*s %-8llu %-10s %-6llu %-8llu %-8llu %s\n", replica.reply.member(), width, endpoint.c_str(),
-                static_cast<unsigned long long>(replica.process_id), Escaped(replica.reply.role()).c_str(),
-                static_cast<unsigned long long>(replica.reply.term()),
-                static_cast<unsigned long long>(replica.reply.commit_index()),
-                static_cast<unsigned long long>(replica.reply.applied_index()),
-                replica.reply.version().empty() ? "<0.3" : Escaped(replica.reply.version()).c_str());
+    const v1::StatusReply& reply = replica.reply;
+    table.Add({std::to_string(reply.member()), replica.endpoint, std::to_string(replica.process_id), reply.role(),
+               std::to_string(reply.term()), std::to_string(reply.commit_index()), std::to_string(reply.applied_index()),
+               reply.version().empty() ? "-" : reply.version()});
   }
+  table.Print();
   PrintZooKeeper(status);
   PrintRecovery(status);
   PrintMissed(status);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "asio/io_context.hpp"
 #include "cli/bench/repeater.h"
 #include "cli/bench/verbs.h"
@@ -23,6 +24,7 @@
 #include "ui/terminal/context.h"
 #include "ui/terminal/json_text.h"
 #include "ui/terminal/text.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 namespace {
@@ -57,8 +59,10 @@ class BenchPrinter {
     if (as_json_) return;
     std::printf("cell %s: in flight %zu, sessions %zu, files %zu, size %zu\n", Escaped(cell).c_str(), load.in_flight,
                 load.sessions, load.files, load.content_length);
-    std::printf("%-14s %7s %10s %10s %8s %8s %10s %6s\n", "WORKLOAD", "SECONDS", "OPERATIONS", "PER SECOND", "P50 MS", "P99 MS",
-                "LONGEST MS", "ERRORS");
+    table_.AlignRight(1, 7);
+    for (const Workload& workload : Workloads()) table_.MakeRoomFor({workload.name, "", "", "", "1000.000", "1000.000"});
+    table_.Add({"WORKLOAD", "SECONDS", "OPERATIONS", "PER SECOND", "P50 MS", "P99 MS", "LONGEST MS", "ERRORS"});
+    table_.Print();
     std::fflush(stdout);
   }
 
@@ -73,11 +77,12 @@ class BenchPrinter {
                                   {"longest_ns", latencies.max},
                                   {"errors", measurement.errors}});
     if (as_json_) return;
-    const auto in = [](Duration unit, auto duration) { return static_cast<double>(duration) / static_cast<double>(unit); };
-    std::printf("%-14s %7.1f %10llu %10.0f %8.3f %8.3f %10.3f %6llu\n", workload, in(kSecond, measurement.elapsed),
-                static_cast<unsigned long long>(latencies.Count()), PerSecond(measurement),
-                in(kMillisecond, latencies.Percentile(50)), in(kMillisecond, latencies.Percentile(99)),
-                in(kMillisecond, latencies.max), static_cast<unsigned long long>(measurement.errors));
+    const auto in_ms = [](uint64_t latency) { return absl::StrFormat("%.3f", static_cast<double>(latency) / kMillisecond); };
+    table_.Add({workload, absl::StrFormat("%.1f", static_cast<double>(measurement.elapsed) / kSecond),
+                std::to_string(latencies.Count()), absl::StrFormat("%.0f", PerSecond(measurement)),
+                in_ms(latencies.Percentile(50)), in_ms(latencies.Percentile(99)), in_ms(latencies.max),
+                std::to_string(measurement.errors)});
+    table_.Print();
     std::fflush(stdout);
   }
 
@@ -88,6 +93,7 @@ class BenchPrinter {
  private:
   const bool as_json_;
   ordered_json json_;
+  TextTable table_;
 };
 
 // Says at a terminal how far a workload is, for as long as this object lives.
@@ -185,11 +191,12 @@ void AddBenchVerb(CLI::App& app, Context& context) {
   CLI::App* verb = app.add_subcommand("bench", "Measure a cell's throughput and latency without changing existing nodes");
   auto args = std::make_shared<BenchArgs>();
   std::vector<std::string> names;
-  std::string footer = "Workloads, and the calls of the C++ library that they measure:\n";
+  TextTable meanings;
   for (const Workload& workload : Workloads()) {
     names.emplace_back(workload.name);
-    footer += "  " + names.back() + std::string(16 - names.back().size(), ' ') + workload.meaning + "\n";
+    meanings.Add({"  " + names.back(), workload.meaning});
   }
+  const std::string footer = "Workloads, and the calls of the C++ library that they measure:\n" + meanings.TakeLines();
   const auto add_count = [&](const char* name, size_t* value, size_t least, size_t most, const char* help) {
     verb->add_option(name, *value, help)->capture_default_str()->check(CLI::Range(least, most))->type_name("N");
   };

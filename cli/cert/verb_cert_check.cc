@@ -14,6 +14,7 @@
 #include "ui/terminal/context.h"
 #include "ui/terminal/json_text.h"
 #include "ui/terminal/text.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 namespace {
@@ -23,8 +24,8 @@ using std::chrono::system_clock;
 
 void PrintCheck(const std::vector<net_real::ReplicaStatus>& replicas, const CertificateVerdict& verdict,
                 system_clock::time_point now) {
-  const int width = EndpointWidth(replicas);
-  std::printf("%-4s %-*s %-8s %-20s %s\n", "ID", width, "ENDPOINT", "MODE", "CERTIFICATE", "TRUSTS");
+  TextTable table;
+  table.Add({"ID", "ENDPOINT", "MODE", "CERTIFICATE", "TRUSTS"});
   for (const net_real::ReplicaStatus& replica : replicas) {
     const std::string id = replica.reachable ? std::to_string(replica.reply.member()) : "?";
     const v1::TlsState& tls = replica.reply.tls();
@@ -32,10 +33,9 @@ void PrintCheck(const std::vector<net_real::ReplicaStatus>& replicas, const Cert
     for (const v1::TrustedAuthority& authority : tls.trusted())
       trusted += (trusted.empty() ? "" : ", ") + NameOfAuthority(authority);
     const std::string end = replica.reply.has_tls() ? EndText(tls.end_s(), now) : replica.reachable ? "none" : "unknown";
-    std::printf("%-4s %-*s %-8s %-20s %s\n", id.c_str(), width, Escaped(replica.endpoint).c_str(),
-                tls.mode().empty() ? "-" : Escaped(tls.mode()).c_str(), end.c_str(),
-                trusted.empty() ? "-" : OneLine(trusted).c_str());
+    table.Add({id, replica.endpoint, tls.mode().empty() ? "-" : tls.mode(), end, trusted.empty() ? "-" : OneLine(trusted)});
   }
+  table.Print();
   for (const CertificateFault& fault : verdict.faults) std::printf("%s\n", OneLine(fault.problem.Line()).c_str());
   if (!verdict.blocked()) std::printf("next: %s\n", OneLine(verdict.next).c_str());
 }

@@ -18,12 +18,6 @@ struct Group {
 
 }  // namespace
 
-int EndpointWidth(const std::vector<net_real::ReplicaStatus>& replicas) {
-  int width = kEndpointWidthMin;
-  for (const net_real::ReplicaStatus& replica : replicas) width = std::max(width, static_cast<int>(replica.endpoint.size()));
-  return width;
-}
-
 CellStatus Summarize(std::vector<net_real::ReplicaStatus> replicas) {
   CellStatus status;
   for (const net_real::ReplicaStatus& replica : replicas) {

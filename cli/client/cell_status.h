@@ -29,10 +29,6 @@ struct CellStatus {
   std::vector<net_real::ReplicaStatus> replicas;  // in the order of the endpoints
 };
 
-// The width of a table's column of endpoints.
-int EndpointWidth(const std::vector<net_real::ReplicaStatus>& replicas);
-inline constexpr int kEndpointWidthMin = 22;
-
 // The master is the replica with the highest epoch among those that say they serve, else among those that recover: an old master
 // that does not know yet must not win.
 CellStatus Summarize(std::vector<net_real::ReplicaStatus> replicas);

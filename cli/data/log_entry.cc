@@ -1,7 +1,5 @@
 #include "cli/data/log_entry.h"
 
-#include <cstdio>
-
 #include "absl/strings/str_cat.h"
 #include "cli/client/seat.h"
 #include "core/base/time.h"
@@ -86,15 +84,9 @@ ordered_json JsonOfMembers(std::string_view configuration) {
   return members;
 }
 
-std::string LineOfEntry(const ordered_json& entry) {
-  char start[128];
-  std::snprintf(start, sizeof(start), "%-8llu %-6llu %-14s %-18s ", entry["index"].get<unsigned long long>(),
-                entry["term"].get<unsigned long long>(),
-                TimeText(entry["cluster_time_ms"].get<int64_t>() * kMillisecond).c_str(),
-                entry["kind"].get<std::string>().c_str());
-  std::string line = start + WhatOf(entry);
-  line.erase(line.find_last_not_of(' ') + 1);
-  return line;
+TextTable::Row RowOfEntry(const ordered_json& entry) {
+  return {entry["index"].dump(), entry["term"].dump(), TimeText(entry["cluster_time_ms"].get<int64_t>() * kMillisecond),
+          entry["kind"].get<std::string>(), WhatOf(entry)};
 }
 
 std::string TextOfMembers(const ordered_json& members) {

@@ -9,6 +9,7 @@
 #include "core/base/ids.h"
 #include "core/entry/entry.h"
 #include "nlohmann/json.hpp"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 
@@ -19,8 +20,8 @@ nlohmann::ordered_json JsonOfEntry(LogIndex index, const raft::Entry& entry);
 // [{"id":1,"endpoint":"127.0.0.1:7001","seat":"voter"}]; empty if `configuration` is none.
 nlohmann::ordered_json JsonOfMembers(std::string_view configuration);
 
-// The same in lines for a terminal, without a line end: "7  2  1s250ms  OPEN  /a, session 0001000000000005".
-std::string LineOfEntry(const nlohmann::ordered_json& entry);
+// The same as cells of a table: "7", "2", "1.25s", "OPEN", "/a, session 0001000000000005".
+TextTable::Row RowOfEntry(const nlohmann::ordered_json& entry);
 // "1=127.0.0.1:7001 voter, 2=127.0.0.1:7002 voter"; "none".
 std::string TextOfMembers(const nlohmann::ordered_json& members);
 

@@ -1,6 +1,7 @@
 #include "cli/data/log_entry.h"
 
 #include <string>
+#include <vector>
 
 #include "core/base/time.h"
 #include "core/wire/wire.pb.h"
@@ -28,7 +29,7 @@ TEST(LogEntryTest, TellsKindPathAndSession) {
   const ordered_json entry = Told(command);
   EXPECT_EQ(entry.dump(), R"({"index":7,"term":2,"cluster_time_ms":1250,"kind":"OPEN","path":"/a\n\u001b[2J",)"
                           R"("session":"0001000000000005"})");
-  EXPECT_EQ(LineOfEntry(entry), R"(7        2      1.25s          OPEN               /a\n\x1b[2J, session 0001000000000005)");
+  EXPECT_EQ(RowOfEntry(entry), (std::vector<std::string>{"7", "2", "1.25s", "OPEN", R"(/a\n\x1b[2J, session 0001000000000005)"}));
 }
 
 TEST(LogEntryTest, TellsNoContentsSecretsOrNonces) {
@@ -50,7 +51,7 @@ TEST(LogEntryTest, TellsWhatABatchMayChange) {
   *batch.add_otherwise() = CommandAt(v1::DELETE_AT, "/b");
   const ordered_json entry = Told(batch);
   EXPECT_EQ(entry["changes"].dump(), R"([{"kind":"CREATE","path":"/a"},{"kind":"DELETE_AT","path":"/b"}])");
-  EXPECT_TRUE(LineOfEntry(entry).ends_with(" BATCH              CREATE /a, DELETE_AT /b")) << LineOfEntry(entry);
+  EXPECT_EQ(RowOfEntry(entry).back(), "CREATE /a, DELETE_AT /b");
 }
 
 TEST(LogEntryTest, TellsTheMembersOfAConfiguration) {
@@ -70,7 +71,7 @@ TEST(LogEntryTest, WhatCannotBeReadIsWhatAReplicaTakesItFor) {
   for (const raft::EntryKind kind : {raft::EntryKind::kCommand, raft::EntryKind::kConfiguration}) {
     const ordered_json entry = JsonOfEntry(LogIndex(1), raft::Entry(Term(1), 0, kind, "\xff\xff\xff"));
     EXPECT_EQ(entry["kind"], kind == raft::EntryKind::kCommand ? "NONE" : "CONFIGURATION");
-    EXPECT_FALSE(LineOfEntry(entry).empty());
+    EXPECT_EQ(RowOfEntry(entry).size(), 5U);
   }
   v1::Command later;
   later.set_kind(static_cast<v1::CommandKind>(1000));

@@ -21,6 +21,7 @@
 #include "ui/terminal/context.h"
 #include "ui/terminal/json_text.h"
 #include "ui/terminal/text.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 namespace {
@@ -148,15 +149,17 @@ void PrintInspection(const ordered_json& found) {
   std::printf("cell %s, replica %s, disk %s, format %s\n", Escaped(found["cell"].get<std::string>()).c_str(),
               found["member"].dump().c_str(), found["disk"].get<std::string>().c_str(), found["version"].dump().c_str());
   std::printf("%s\n%s\n", TextOfVote(found).c_str(), TextOfSnapshot(found["snapshot"]).c_str());
-  std::printf("\n%-21s %-10s %-17s %s\n", "SEGMENT", "BYTES", "ENTRIES", "USE");
+  TextTable segments;
+  segments.Add({"SEGMENT", "BYTES", "ENTRIES", "USE"});
   for (const ordered_json& segment : found["segments"]) {
     const std::string first = segment["first_index"].dump();
     const std::string entries = first == "0" ? "none" : first + ".." + segment["last_index"].dump();
-    std::printf("%-21s %-10s %-17s %s\n", segment["file"].get<std::string>().c_str(), segment["bytes"].dump().c_str(),
-                entries.c_str(), segment["use"].get<std::string>().c_str());
+    segments.Add({segment["file"].get<std::string>(), segment["bytes"].dump(), entries, segment["use"].get<std::string>()});
   }
-  std::printf("\n%-8s %-6s %-14s %-18s %s\n", "INDEX", "TERM", "CLUSTER TIME", "KIND", "WHAT");
-  for (const ordered_json& entry : found["entries"]) std::printf("%s\n", LineOfEntry(entry).c_str());
+  TextTable log;
+  log.Add({"INDEX", "TERM", "CLUSTER TIME", "KIND", "WHAT"});
+  for (const ordered_json& entry : found["entries"]) log.Add(RowOfEntry(entry));
+  std::printf("\n%s\n%s", segments.TakeLines().c_str(), log.TakeLines().c_str());
 }
 
 int RunInspect(const Context& context, const LogArgs& args) {

@@ -28,6 +28,7 @@
 #include "ui/terminal/json_text.h"
 #include "ui/terminal/output_file.h"
 #include "ui/terminal/text.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 namespace {
@@ -280,9 +281,10 @@ int RunDiff(const Context& context, const std::string& first, const std::string&
     std::printf("%s\n", JsonText(ordered_json{{"differences", list}}, 2).c_str());
     return net_real::kExitOk;
   }
-  for (size_t i = 0; i < std::min(differences.size(), kShownMax); ++i) {
-    std::printf("%-8s %s\n", Word(differences[i].kind), Escaped(differences[i].path).c_str());
-  }
+  TextTable table;
+  for (size_t i = 0; i < std::min(differences.size(), kShownMax); ++i)
+    table.Add({Word(differences[i].kind), differences[i].path});
+  table.Print();
   if (differences.size() > kShownMax) std::printf("and %zu more; -o json lists all\n", differences.size() - kShownMax);
   if (differences.empty()) std::printf("both have the same nodes\n");
   return net_real::kExitOk;

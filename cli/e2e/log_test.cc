@@ -63,7 +63,7 @@ TEST_F(LogTest, ShowsWhatAReplicaHasDoneAndNoContents) {
   const Finished text = Bramah({"log", "inspect", Of(1)});
   EXPECT_EQ(text.code, 0) << text.err;
   EXPECT_EQ(text.out.find("cell demo, replica 1, disk "), 0u) << text.out;
-  EXPECT_NE(text.out.find(" SET_CONTENTS_AT    /last, session "), std::string::npos) << text.out;
+  EXPECT_NE(text.out.find(" SET_CONTENTS_AT  /last, session "), std::string::npos) << text.out;
   const Finished all = Bramah({"log", "inspect", Of(1), "--from", "1", "-o", "json"});
   EXPECT_EQ((text.out + all.out).find(kSecret), std::string::npos);
   const json found = json::parse(all.out);

@@ -51,7 +51,7 @@ TEST_F(SnapshotTest, C70ABackupOfARunningCellBecomesANewOne) {
   EXPECT_EQ(Run({"snapshot", "verify", File("one")}).code, 0);
   ASSERT_EQ(Run({"put", "/ls/trio/a", "later"}).code, 0);
   ASSERT_EQ(Run({"snapshot", "save", File("two")}).code, 0);
-  EXPECT_EQ(Run({"snapshot", "diff", File("one"), File("two")}).out, "contents /a\n");
+  EXPECT_EQ(Run({"snapshot", "diff", File("one"), File("two")}).out, "contents  /a\n");
   // A replica that has left runs on, and is the only one that the user names.
   const std::string first = environment_["BRAMAH_ENDPOINTS"].substr(0, environment_["BRAMAH_ENDPOINTS"].find(','));
   ASSERT_EQ(Run({"members", "remove", "1"}).code, 0);

@@ -25,6 +25,7 @@
 #include "ui/terminal/context.h"
 #include "ui/terminal/json_text.h"
 #include "ui/terminal/text.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 namespace {
@@ -296,10 +297,9 @@ int Stat(const Context& context, const FileArgs& args, const std::string& name, 
     reading.Print(json);
     return net_real::kExitOk;
   }
-  for (const auto& [key, value] : json.items()) {
-    const std::string text = value.is_string() ? Escaped(value.get<std::string>()) : value.dump();
-    std::printf("%-18s %s\n", key.c_str(), text.c_str());
-  }
+  TextTable table;
+  for (const auto& [key, value] : json.items()) table.Add({key, value.is_string() ? value.get<std::string>() : value.dump()});
+  table.Print();
   return net_real::kExitOk;
 }
 

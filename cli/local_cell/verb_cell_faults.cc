@@ -16,6 +16,7 @@
 #include "ui/terminal/context.h"
 #include "ui/terminal/json_text.h"
 #include "ui/terminal/text.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 namespace {
@@ -47,15 +48,16 @@ int PrintCell(const ordered_json& cell) {
 void PrintTable(const json& cell, uint32_t master) {
   std::printf("cell %s in %s\n", Escaped(cell.at("cell").get<std::string>()).c_str(),
               Escaped(cell.at("directory").get<std::string>()).c_str());
-  std::printf("%-4s %-22s %-8s %-8s %-7s %s\n", "ID", "ENDPOINT", "PID", "STATE", "MASTER", "CUT OFF FROM");
+  TextTable table;
+  table.Add({"ID", "ENDPOINT", "PID", "STATE", "MASTER", "CUT OFF FROM"});
   for (const json& replica : cell.at("replicas")) {
     const std::string cut_off_from = ListOf(replica.at("cut_off_from"));
     const int64_t process = replica.at("pid");
-    std::printf("%-4s %-22s %-8s %-8s %-7s %s\n", replica.at("id").dump().c_str(),
-                Escaped(replica.at("endpoint").get<std::string>()).c_str(), process == 0 ? "-" : std::to_string(process).c_str(),
-                replica.at("state").get<std::string>().c_str(), replica.at("id") == master ? "master" : "-",
-                cut_off_from.empty() ? "-" : cut_off_from.c_str());
+    table.Add({replica.at("id").dump(), replica.at("endpoint").get<std::string>(), process == 0 ? "-" : std::to_string(process),
+               replica.at("state").get<std::string>(), replica.at("id") == master ? "master" : "-",
+               cut_off_from.empty() ? "-" : cut_off_from});
   }
+  table.Print();
 }
 
 int RunCellStatus(const Context& context, const FaultArgs& args) {

@@ -1,6 +1,4 @@
 // bramah locks list: who holds which lock, and who waits for it.
-#include <algorithm>
-#include <array>
 #include <cstdio>
 #include <memory>
 #include <string>
@@ -12,43 +10,34 @@
 #include "nlohmann/json.hpp"
 #include "ui/terminal/json_text.h"
 #include "ui/terminal/text.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 namespace {
 
-using LockRow = std::array<std::string, 9>;
-
 std::string WholeSeconds(absl::Duration duration) { return FormatDuration(absl::ToInt64Seconds(duration) * kSecond); }
 
 void AddPartyRows(const std::string& path, const char* state, const std::vector<LockParty>& parties, uint32_t count,
-                  std::vector<LockRow>& rows) {
+                  TextTable& table) {
   for (const LockParty& party : parties) {
     const auto or_dash = [](uint64_t number) { return number == 0 ? "-" : std::to_string(number); };
-    rows.push_back({path, state, party.age.has_value() ? WholeSeconds(*party.age) : "?", party.shared ? "shared" : "exclusive",
-                    party.session, party.principal.empty() ? "-" : Escaped(party.principal),
-                    party.address.empty() ? "-" : Escaped(party.address), or_dash(party.process_id), or_dash(party.fence)});
+    table.Add({path, state, party.age.has_value() ? WholeSeconds(*party.age) : "?", party.shared ? "shared" : "exclusive",
+               party.session, party.principal.empty() ? "-" : party.principal, party.address.empty() ? "-" : party.address,
+               or_dash(party.process_id), or_dash(party.fence)});
   }
-  if (count > parties.size()) rows.push_back({path, state, "", "and " + std::to_string(count - parties.size()) + " more"});
+  if (count > parties.size()) table.Add({path, state, "", "and " + std::to_string(count - parties.size()) + " more"});
 }
 
 void PrintLockTable(const std::vector<LockInfo>& locks) {
-  std::vector<LockRow> rows = {{"PATH", "STATE", "FOR", "MODE", "SESSION", "PRINCIPAL", "ADDRESS", "PID", "GENERATION"}};
+  TextTable table;
+  table.Add({"PATH", "STATE", "FOR", "MODE", "SESSION", "PRINCIPAL", "ADDRESS", "PID", "GENERATION"});
   for (const LockInfo& lock : locks) {
-    const std::string path = Escaped(lock.path);
-    AddPartyRows(path, "held", lock.holders, lock.holder_count, rows);
+    AddPartyRows(lock.path, "held", lock.holders, lock.holder_count, table);
     if (lock.delay > absl::ZeroDuration())
-      rows.push_back({path, "delayed", WholeSeconds(absl::Ceil(lock.delay, absl::Seconds(1)))});
-    AddPartyRows(path, "waiting", lock.waiters, lock.waiter_count, rows);
+      table.Add({lock.path, "delayed", WholeSeconds(absl::Ceil(lock.delay, absl::Seconds(1)))});
+    AddPartyRows(lock.path, "waiting", lock.waiters, lock.waiter_count, table);
   }
-  std::array<size_t, std::tuple_size_v<LockRow>> widths{};
-  for (const LockRow& row : rows) {
-    for (size_t i = 0; i < row.size(); ++i) widths.at(i) = std::max(widths.at(i), row.at(i).size());
-  }
-  for (const LockRow& row : rows) {
-    std::string line;
-    for (size_t i = 0; i < row.size(); ++i) line += row.at(i) + std::string(widths.at(i) - row.at(i).size() + 2, ' ');
-    std::printf("%s\n", line.erase(line.find_last_not_of(' ') + 1).c_str());
-  }
+  table.Print();
 }
 
 // The cell knows ages, not dates: `since` is by this machine's clock.

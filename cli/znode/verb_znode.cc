@@ -25,6 +25,7 @@
 #include "ui/terminal/context.h"
 #include "ui/terminal/json_text.h"
 #include "ui/terminal/text.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::cli {
 namespace {
@@ -84,13 +85,18 @@ void PrintZnodeListingAsJson(const ZnodeArgs& args, const ZnodeListing& listing)
 }
 
 void PrintZnodeListing(const Context& context, const ZnodeArgs& args, const ZnodeListing& listing) {
+  TextTable table;
+  if (args.list.stats) table.AlignRight(0, 1);
   for (const auto& [path, stat] : listing.znodes) {
+    TextTable::Row row;
     if (args.list.stats) {
-      std::printf("%8d %6d %s %-16s ", stat.data_length, stat.child_count, ZnodeDate(stat.mtime_ms).c_str(),
-                  stat.ephemeral_owner == 0 ? "-" : absl::StrCat(absl::Hex(stat.ephemeral_owner, absl::kZeroPad16)).c_str());
+      row = {std::to_string(stat.data_length), std::to_string(stat.child_count), ZnodeDate(stat.mtime_ms),
+             stat.ephemeral_owner == 0 ? "-" : absl::StrCat(absl::Hex(stat.ephemeral_owner, absl::kZeroPad16))};
     }
-    std::puts(Escaped(args.list.recursive ? path : zk::NameOf(path)).c_str());
+    row.emplace_back(args.list.recursive ? path : zk::NameOf(path));
+    table.Add(std::move(row));
   }
+  table.Print();
   for (const SkippedZnode& znode : listing.skipped)
     Warn(context, znode.why.cause, znode.why.code == "not_found" ? "it was deleted during the listing" : "it is skipped");
 }
@@ -141,12 +147,11 @@ std::optional<Failure> RunZnodeStat(const Context& context, const ZnodeArgs& arg
     std::puts(JsonText(json, 2).c_str());
     return std::nullopt;
   }
-  const auto print = [](const std::string& key, const std::string& value) {
-    std::printf("%-16s %s\n", key.c_str(), Escaped(value).c_str());
-  };
-  for (const auto& [key, value] : json.items()) print(key, value.is_string() ? value.get<std::string>() : value.dump());
+  TextTable table;
+  for (const auto& [key, value] : json.items()) table.Add({key, value.is_string() ? value.get<std::string>() : value.dump()});
   for (const ZnodeAclEntry& entry : znode.acl)
-    print("acl", entry.scheme + ":" + entry.id + ":" + ZnodePermissions(entry.permissions));
+    table.Add({"acl", entry.scheme + ":" + entry.id + ":" + ZnodePermissions(entry.permissions)});
+  table.Print();
   return std::nullopt;
 }
 

@@ -14,6 +14,7 @@
 #include "sim/check/excuses.h"
 #include "sim/plan/meanings.h"
 #include "sim/plan/trigger_names.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::lab {
 namespace {
@@ -135,10 +136,12 @@ int RunList(const Context& context, const std::string& only) {
     const bool titled = only.empty() || (only == "checkers" && list == ListExcuses);
     if (!titled && only != topic) continue;
     if (titled && !context.json) absl::PrintF("%s%s:\n", json.empty() ? "" : "\n", topic);
+    TextTable table;
     for (const auto& [id, meaning] : list()) {
-      if (!context.json) absl::PrintF("%s%-27s %s\n", titled ? "  " : "", id, meaning);
+      table.Add({titled ? "  " + id : id, meaning});
       json[topic].push_back({{"id", id}, {"meaning", meaning}});
     }
+    if (!context.json) table.Print();
   }
   if (only == "knobs" && !context.json) absl::PrintF("\n%s\n", kOtherFieldsNote);
   if (json.contains("knobs")) json["knobs"] = KnobsJson();

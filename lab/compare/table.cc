@@ -12,6 +12,7 @@
 #include "lab/campaign/figures.h"
 #include "lab/compare/variant_grid.h"
 #include "ui/terminal/text.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::lab {
 namespace {
@@ -73,24 +74,10 @@ ComparedRow RowOfFigure(const nlohmann::ordered_json& figure, size_t variant) {
 
 // Returns a line for each row, with the labels aligned left and the numbers aligned right.
 std::string AlignedRows(const std::vector<ComparedRow>& rows) {
-  const auto width_of = [&rows](std::string ComparedRow::*column) {
-    size_t width = 0;
-    for (const ComparedRow& row : rows) width = std::max(width, (row.*column).size());
-    return static_cast<int>(width);
-  };
-  const int label_width = width_of(&ComparedRow::label);
-  const int base_width = width_of(&ComparedRow::base);
-  const int other_width = width_of(&ComparedRow::other);
-  const int difference_width = width_of(&ComparedRow::difference);
-  const int interval_width = width_of(&ComparedRow::interval);
-  std::string text;
-  for (const ComparedRow& row : rows) {
-    absl::StrAppendFormat(&text, "%-*s  %*s  %*s  %*s  %*s  %s", label_width, row.label, base_width, row.base, other_width,
-                          row.other, difference_width, row.difference, interval_width, row.interval, row.finding);
-    absl::StripTrailingAsciiWhitespace(&text);
-    text += "\n";
-  }
-  return text;
+  TextTable table;
+  table.AlignRight(1, 4);
+  for (const ComparedRow& row : rows) table.Add({row.label, row.base, row.other, row.difference, row.interval, row.finding});
+  return table.TakeLines();
 }
 
 // Returns the table that compares the variant with the index `variant` with the base.

@@ -45,7 +45,7 @@ class Znodes(CellCase):
             "version": 3, "cversion": 1, "aversion": 1, "ephemeral_owner": "0" * 16, "data_length": len(data), "child_count": 1,
             "acl": [{"scheme": "world", "id": "anyone", "permissions": "r"},
                     {"scheme": "sasl", "id": "ann", "permissions": "cdrwa"}]})
-        self.assertRegex(self.znode("ls", "-l", "/a").stdout.decode(), rf"^ +0 +0 \S+Z {client.client_id[0]:016x} e\n$")
+        self.assertRegex(self.znode("ls", "-l", "/a").stdout.decode(), rf"^0 +0 +\S+Z +{client.client_id[0]:016x} +e\n$")
         self.assertEqual(len(self.bramah_json("sessions", "list")["sessions"]), 1, "only Kazoo's is left")
 
     def test_hostile_names_and_ids_are_escaped(self):

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "ui/terminal/text_table.h"
 
 namespace bramah::lab {
 namespace {
@@ -102,16 +103,16 @@ void DescribeSteps(const explore::Bounds& bounds, const std::vector<explore::Ste
 }
 
 void PrintSteps(const Json& report) {
-  const auto print = [](const std::string& label, const std::string& text) {
-    std::printf("%-19s %s\n", label.c_str(), text.c_str());
-  };
+  TextTable table;
   int number = 0;
-  for (const Json& state : report["start"]) print(absl::StrCat("    r", ++number), StateText(state));
+  for (const Json& state : report["start"]) table.Add({absl::StrCat("    r", ++number), StateText(state)});
   number = 0;
   for (const Json& step : report["steps"]) {
-    print(absl::StrCat(absl::Dec(++number, absl::kSpacePad3), " ", step["step"].get<std::string>()), StateText(step["state"]));
-    for (const Json& sent : step["sent"]) print("", "  sends " + sent.get<std::string>());
+    table.Add(
+        {absl::StrCat(absl::Dec(++number, absl::kSpacePad3), " ", step["step"].get<std::string>()), StateText(step["state"])});
+    for (const Json& sent : step["sent"]) table.Add({"", "  sends " + sent.get<std::string>()});
   }
+  table.Print();
   if (!report["next"].empty())
     std::printf("next: %s\n", absl::StrJoin(report["next"].get<std::vector<std::string>>(), " ").c_str());
 }
