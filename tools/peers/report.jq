@@ -62,3 +62,18 @@ def method:
   (if .rounds == 1 then "One round" else "Medians of \(.rounds) rounds" end)
     + ", \(.seconds) s for each workload. Three replicas on \(.machine), every write synced.",
   "Bramah confirms reads by clocks, etcd by a quorum; ZooKeeper's leader and the floor answer without asking anybody.";
+
+def axes: {
+  operations_per_second: "operations per second (more is better)",
+  ms: "milliseconds (less is better)",
+  MB: "resident megabytes of the largest server (less is better)"};
+
+# The input of plot.py: a panel for each unit, with a heading for each workload and a row for each system below it.
+def plotted:
+  .systems as $systems
+  | def rows:
+      {"label": "\(titles[.workload] | sub("(/s|, ms|, MB)$"; "")), \(.in_flight) in flight", heading: true},
+      ($systems[] as $system | {"label": $system} + (.medians[$system] | if . > 0 then {value: ., text: readable} else {} end));
+    {method: ([method] | join("\n")),
+     panels: [(axes | keys_unsorted[]) as $unit | {axis: axes[$unit], rows: [.results[] | select(.unit == $unit) | rows]}
+              | select(.rows != [])]};

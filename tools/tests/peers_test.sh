@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # What tools/peers/run makes of its figures: medians, a table, and a plot that is well-formed whatever the machine is called.
-set -euo pipefail
+source tools/lib.sh
 
 fail() { echo "$*"; exit 1; }
 equal() { [ "$2" = "$3" ] || fail "$1: expected '$2', found '$3'"; }
 
-report() { jq -r -L tools/peers "include \"report\"; include \"plot\"; $1" "$TEST_TMPDIR/summary"; }
+report() { jq -r -L tools/peers "include \"report\"; $1" "$TEST_TMPDIR/summary"; }
 
 # Three rounds; in one of them etcd failed.
 jq -n -c -L tools/peers 'include "report";
@@ -30,17 +30,25 @@ figures() { jq -cn -L tools/peers "include \"report\"; [$2 | figure({workload: \
 equal "a fleet" '["fleet",7,"fleet-p99",3]' "$(figures fleet '{operations_per_second: 7, p99_ns: 3e6}')"
 equal "lost sessions" '["sessions",4]' "$(figures sessions '{operations_per_second: 7, errors: 4}')"
 
-report plot > "$TEST_TMPDIR/plot.svg"
-texts=$(python3 - "$TEST_TMPDIR/plot.svg" << 'END'
+# check_plot PYTHON
+check_plot() {
+  report plotted | MPLCONFIGDIR=$TEST_TMPDIR "$1" -B tools/peers/plot.py "$TEST_TMPDIR/plot.svg"
+  texts=$(python3 - "$TEST_TMPDIR/plot.svg" << 'END'
 import sys
 import xml.etree.ElementTree
 for text in xml.etree.ElementTree.parse(sys.argv[1]).iter("{http://www.w3.org/2000/svg}text"):
     print(text.text)
 END
-)
-for text in 'operations per second' milliseconds megabytes '1,234,567' 950 0.46 'A&B <i>"7"</i>'; do
-  grep -qF "$text" <<< "$texts" || fail "the plot does not show '$text': $texts"
-done
+  )
+  for text in 'operations per second' milliseconds megabytes '1,234,567' 950 0.46 'A&B <i>"7"</i>'; do
+    grep -qF "$text" <<< "$texts" || fail "the plot does not show '$text': $texts"
+  done
+}
+if python=$(python_with matplotlib); then
+  check_plot "$python"
+else  # in GoogleTest's words, which tools/test counts
+  printf '%s\n' "plot: Skipped" "needs Matplotlib" "[  SKIPPED ] plot (0 ms)"
+fi
 
 # refused WORDS OPTION...: the command line is refused with these words, before anything is started.
 refused() {
