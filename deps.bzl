@@ -31,7 +31,6 @@ def bramah_deps():
 
     for name, rule in {
         "system": system_libraries,
-        "debian": system_libraries,  # its name in workspaces that were written for earlier releases
         "rules_cc": _rules_cc,  # Debian's does not load under Debian's Bazel
         "remote_coverage_tools": _coverage_tools,  # `bazel test` asks for it even when no coverage is collected
     }.items():

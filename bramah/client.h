@@ -364,7 +364,7 @@ class Session {
   [[nodiscard]] Subscription FollowLeader(std::string_view path, std::function<void(const absl::StatusOr<Leader>&)> tell);
 
   // Lists the locks at or below `path` whose files this principal may read, sorted by path. A long list is read in pages, and
-  // may change between them. Returns kUnimplemented until all replicas support the call.
+  // may change between them.
   absl::StatusOr<std::vector<LockInfo>> ListLocks(std::string_view path);
   Pending<std::vector<LockInfo>> ListLocksAsync(std::string_view path);
 

@@ -26,8 +26,6 @@ constexpr LockOptions kOnlyIfFree{.timeout = absl::ZeroDuration()};
 
 class SessionTest : public testing::Test {
  protected:
-  explicit SessionTest(uint64_t features = WiredLibrary::kThisRelease) : wired_(features) {}
-
   void Put(const std::string& path, const std::string& contents) {
     ASSERT_TRUE(wired_.Await(ann_.WriteAsync("/ls/local" + path, contents, {.parents = true})).ok());
   }
@@ -59,11 +57,6 @@ class SessionTest : public testing::Test {
   WiredLibrary wired_;
   Session ann_ = wired_.Open("ann");
   Session bob_ = wired_.Open("bob");
-};
-
-class SessionOfEarlierCellTest : public SessionTest {
- protected:
-  SessionOfEarlierCellTest() : SessionTest(WiredLibrary::kEarlierRelease) {}
 };
 
 TEST_F(SessionTest, ACachedReadByPathFollowsContentsAclNamesAclFilesAndAbsence) {
@@ -102,18 +95,17 @@ TEST_F(SessionTest, AReadDoesNotWaitForAChangeOfAnotherNode) {
   EXPECT_LT(wired_.Now() - before, absl::Milliseconds(1));
 }
 
-TEST_F(SessionOfEarlierCellTest, ReadsOpenTheNodeUntilTheCellIsUpgraded) {
-  Put("/d/f", "one");
-  EXPECT_EQ(Read(bob_, "/d/f"), "one");
-  EXPECT_EQ(Read(bob_, "/d/none"), "not_found");
-  EXPECT_EQ(wired_.Await(bob_.ListAsync("/ls/local/d"))->size(), 1U);
-  EXPECT_TRUE(absl::IsUnimplemented(wired_.Await(bob_.ListLocksAsync("/ls/local")).status()));
-  wired_.loop().cell().Restart(WiredLibrary::kThisRelease);
-  wired_.Pass(absl::Seconds(11));
-  const uint64_t position = wired_.position();
-  EXPECT_EQ(Read(bob_, "/d/f"), "one");
-  EXPECT_EQ(wired_.position(), position);
-  EXPECT_EQ(wired_.CountHandles(), 0U);
+TEST_F(SessionTest, RemoveIfComparesAndRemovesInOneEntry) {
+  Put("/f", "one");
+  Put("/f", "two");
+  wired_.Settle();
+  const uint64_t before = wired_.position();
+  EXPECT_EQ(Explain(wired_.Await(ann_.RemoveIfAsync("/ls/local/f", 1))).word, "generation_mismatch");
+  EXPECT_EQ(Read(bob_, "/f"), "two");
+  EXPECT_TRUE(wired_.Await(ann_.RemoveIfAsync("/ls/local/f", 2)).ok());
+  EXPECT_EQ(Read(bob_, "/f"), "not_found");
+  wired_.Settle();
+  EXPECT_EQ(wired_.position(), before + 2);
 }
 
 TEST_F(SessionTest, ASessionWithoutALeaseRefusesAStaleReadOfAnotherCell) {
@@ -127,7 +119,7 @@ TEST_F(SessionTest, AChosenLeaseFreesTheLockOfADeadHolderInThatTimeThroughAFailo
   for (const absl::Duration lease : {absl::Seconds(2), absl::Seconds(40)}) {
     Session holder = wired_.Open("cy", {.lease = lease});
     const Lock lock = wired_.Await(holder.AcquireAsync("/ls/local/l")).value();
-    wired_.loop().cell().Restart(WiredLibrary::kThisRelease);
+    wired_.loop().cell().Restart();
     wired_.Pass(absl::Seconds(5));
     EXPECT_EQ(holder.status().lease, lease);
     const absl::Duration died = wired_.Now();
@@ -143,7 +135,7 @@ TEST_F(SessionTest, ALockIsUncertainAfterAJeopardyUntilTheNewMasterHasConfirmedI
   const Lock lock = wired_.Await(ann_.AcquireAsync("/ls/local/held")).value();
   wired_.loop().Cut("ann", true);
   wired_.Pass(absl::Seconds(8));
-  wired_.loop().cell().Restart(WiredLibrary::kThisRelease);
+  wired_.loop().cell().Restart();
   wired_.Pass(absl::Seconds(5));
   ASSERT_EQ(ann_.state(), SessionState::kJeopardy);
 
@@ -183,19 +175,12 @@ TEST_F(SessionTest, ALeaseOutOfRangeIsRefused) {
   }
 }
 
-TEST_F(SessionOfEarlierCellTest, AChosenLeaseIsRefusedAndLeavesNoSession) {
-  const Options options = WiredLibrary::OptionsOf("cy", {.lease = absl::Seconds(2)});
-  EXPECT_TRUE(absl::IsUnimplemented(wired_.Await(Session::OpenAsync(options)).status()));
-  wired_.Settle();
-  EXPECT_EQ(wired_.cell().session_count(), 2U);
-}
-
 TEST_F(SessionTest, ANameStaysClosedAfterARemovalThroughAFailoverAndThenForItsLockDelay) {
   const Lock lock = wired_.Await(ann_.AcquireAsync("/ls/local/l", {.lock_delay = absl::Seconds(5)})).value();
   const absl::Duration promised = wired_.Now() + lock.certain_for();
   ASSERT_TRUE(wired_.Await(bob_.RemoveAsync("/ls/local/l")).ok());
   EXPECT_FALSE(lock.held());
-  wired_.loop().cell().Restart(WiredLibrary::kThisRelease);
+  wired_.loop().cell().Restart();
   EXPECT_TRUE(wired_.Await(bob_.AcquireAsync("/ls/local/l", kForEver)).ok());
   EXPECT_GE(wired_.Now(), promised + absl::Seconds(5));
 }
@@ -410,7 +395,7 @@ TEST_F(SessionTest, GetAfterThenIsRefusedInsteadOfWaitingForEver) {
 TEST_F(SessionTest, ALockKeepsItsAgeThroughTheFailoverOfAQuietCell) {
   const Lock lock = wired_.Await(ann_.AcquireAsync("/ls/local/l")).value();
   wired_.Pass(absl::Minutes(10));
-  wired_.loop().cell().Restart(WiredLibrary::kThisRelease);
+  wired_.loop().cell().Restart();
   const std::vector<LockInfo> locks = wired_.Await(bob_.ListLocksAsync("/ls/local")).value();
   EXPECT_GE(locks.at(0).holders.at(0).age, absl::Minutes(10) - absl::Seconds(10));
 }
@@ -423,18 +408,8 @@ TEST_F(SessionTest, AReleaseWhoseEventAFailoverLosesIsFound) {
   wired_.loop().Cut("bob", true);
   lock.reset();
   wired_.Settle();
-  wired_.loop().cell().Restart(WiredLibrary::kThisRelease);
+  wired_.loop().cell().Restart();
   wired_.loop().Cut("bob", false);
-  wired_.Pass(absl::Seconds(3));
-  EXPECT_EQ(told, (std::vector<std::string>{"a", "no_leader"}));
-}
-
-TEST_F(SessionOfEarlierCellTest, TheLeaderIsPolled) {
-  std::optional<Lock> lock = wired_.Await(LeadAsync(ann_, "/ls/local/primary", "a")).value();
-  std::vector<std::string> told;
-  const Subscription following = FollowLeader(told);
-  wired_.Settle();
-  lock.reset();
   wired_.Pass(absl::Seconds(3));
   EXPECT_EQ(told, (std::vector<std::string>{"a", "no_leader"}));
 }
@@ -444,7 +419,7 @@ TEST_F(SessionTest, StatesAreToldInOrderUpToTheEnd) {
   const Subscription following = ann_.FollowState([&told](const SessionStatus& status) { told.push_back(status.state); });
   wired_.loop().Cut("ann", true);
   wired_.Pass(absl::Seconds(9));
-  wired_.loop().cell().Restart(WiredLibrary::kThisRelease);
+  wired_.loop().cell().Restart();
   wired_.CutFor("ann", absl::Seconds(5));
   wired_.Pass(absl::Seconds(3));
   wired_.CutFor("ann", absl::Seconds(80));

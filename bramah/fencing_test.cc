@@ -216,7 +216,7 @@ TEST_F(FencingTest, ReleaseWaitsForTheCellThroughAJeopardy) {
     std::optional<absl::Status> released;
     lock.ReleaseAsync().Then([&released](const absl::Status& status) { released = status; });
     wired_.Pass(absl::Seconds(5));
-    wired_.loop().cell().Restart(WiredLibrary::kThisRelease);  // The new master starts the lease anew.
+    wired_.loop().cell().Restart();  // The new master starts the lease anew.
     wired_.loop().RunUntil([&] { return eve.state() == SessionState::kJeopardy; }, 20 * kSecond);
     wired_.Pass(absl::Milliseconds(1));
     EXPECT_EQ(released, std::nullopt);

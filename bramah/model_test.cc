@@ -413,7 +413,7 @@ class Program {
     ReplaceSession();
   }
   void Restart() {
-    wired_.loop().cell().Restart(WiredLibrary::kThisRelease);
+    wired_.loop().cell().Restart();
     wired_.Pass(absl::Seconds(3));
   }
 

@@ -67,7 +67,7 @@ TEST_F(SessionKeeperTest, ALockThatWasReportedLostStaysLostWhenItsSessionRecover
   const std::string session = wired_.Await(keeper_.GetSessionAsync()).value()->id();
   wired_.Settle();
   wired_.CutFor("ann", absl::Milliseconds(1'500));
-  wired_.loop().cell().Restart(WiredLibrary::kThisRelease);
+  wired_.loop().cell().Restart();
   wired_.CutFor("ann", absl::Seconds(1));
   wired_.Pass(absl::Seconds(2));
   ASSERT_EQ(keeper_.GetSession().value()->id(), session);
@@ -103,7 +103,7 @@ TEST_F(SessionKeeperTest, ALostLockIsGivenUpOnlyAfterTheExecutorHasToldOfTheLoss
   const Subscription candidate = Lead(keeper);
   wired_.Settle();
   wired_.CutFor("cy", absl::Milliseconds(1'500));
-  wired_.loop().cell().Restart(WiredLibrary::kThisRelease);
+  wired_.loop().cell().Restart();
   wired_.CutFor("cy", absl::Seconds(1));
   wired_.Pass(absl::Seconds(2));
   const uint64_t fence = wired_.Await(other_.GetStatAsync("/ls/local/primary"))->fence;

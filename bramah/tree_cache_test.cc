@@ -44,7 +44,7 @@ Tree TreeOf(const cell::Cell& cell) {
 }
 
 // Changes come faster than the cache follows them, and names change between file and directory.
-void ChangeAtRandom(WiredLibrary& wired, uint64_t features, Session& writer, uint32_t draw) {
+void ChangeAtRandom(WiredLibrary& wired, Session& writer, uint32_t draw) {
   static constexpr std::array kNames = {"", "/a", "/a-b", "/a/x", "/a/y", "/a/x/z", "/b", "/b/x"};
   const std::string name = absl::StrCat("/ls/local/top", kNames.at(draw % kNames.size()));
   const std::string contents = draw % 5 == 0 ? "" : std::to_string(draw);
@@ -57,19 +57,18 @@ void ChangeAtRandom(WiredLibrary& wired, uint64_t features, Session& writer, uin
   if (what == 15) Handle::OpenAsync(writer, name, both);
   if (what == 16 || what == 17) wired.loop().Cut("ann", what == 16);
   if (what == 18) wired.Pass(absl::Seconds(3));
-  if (what == 19) wired.loop().cell().Restart(features);
+  if (what == 19) wired.loop().cell().Restart();
   uint32_t steps = draw / 1'000 % 40;
   wired.loop().RunUntil([&steps] { return steps-- == 0; }, 10 * kMillisecond);
 }
 
 TEST(TreeCache, EqualsTheCellAfterAnyChangesOutagesAndFailoversAndNeverGoesBack) {
-  const auto property = [](bool earlier_cell) {
+  const auto property = [](bool short_lease) {
     const auto draws = *rc::gen::container<std::vector<uint32_t>>(rc::gen::resize(100, rc::gen::inRange<uint32_t>(0, 1'000'000)));
-    const uint64_t features = earlier_cell ? WiredLibrary::kEarlierRelease : WiredLibrary::kThisRelease;
-    WiredLibrary wired(features);
+    WiredLibrary wired;
     Session writer = wired.Open("bob");
     Options options = WiredLibrary::OptionsOf("ann");
-    if (!earlier_cell) options.lease = absl::Seconds(2);
+    if (short_lease) options.lease = absl::Seconds(2);
     SessionKeeper keeper = SessionKeeper::Start(options).value();
     std::map<std::string, TreeCache::Node> told;
     bool went_back = false;
@@ -78,7 +77,7 @@ TEST(TreeCache, EqualsTheCellAfterAnyChangesOutagesAndFailoversAndNeverGoesBack)
       went_back = went_back || std::tie(node->instance, node->generation) <= std::tie(told[name].instance, told[name].generation);
       told[name] = *node;
     });
-    for (const uint32_t draw : draws) ChangeAtRandom(wired, features, writer, draw);
+    for (const uint32_t draw : draws) ChangeAtRandom(wired, writer, draw);
     wired.loop().Cut("ann", false);
     wired.Pass(absl::Seconds(25));
     RC_ASSERT(cache.status().ok());

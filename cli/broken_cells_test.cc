@@ -308,16 +308,6 @@ TEST_P(BrokenCellsTest, ReadinessAndAlertsNameTheCause) {
 
 INSTANTIATE_TEST_SUITE_P(Table, BrokenCellsTest, testing::ValuesIn(kBrokenCells));
 
-TEST(CellSurveyTest, AFollowerOfAnEarlierReleaseLeadsToTheMaster) {
-  FakeCell cell;
-  for (auto& [endpoint, replica] : cell.at) {
-    replica.status.clear_configuration();
-    replica.status.set_master(1);
-    replica.status.set_master_endpoint("h:1");
-  }
-  EXPECT_EQ(cell.Survey().status.master, 1u);
-}
-
 TEST(CellSurveyTest, ACellWithoutTlsGetsNoWarningAboutOperators) {
   FakeCell cell;
   cell.at["h:1"].status.set_everyone_operates(true);

@@ -60,10 +60,6 @@ class Node : private LinksOwner {
   // The instant of the present input.
   Time now() const { return now_; }
 
-  // ---- for programs that were written when a time daemon could adjust the clock, and it had to be watched
-  virtual int64_t RhoPpm() { return 0; }
-  void WatchClock(Duration /*every*/ = 0) {}
-
   // Reads the clock, steps, carries out. Never from within another Feed: post it. If the machine has slept since the last time,
   // the core hears first that what it measured before is over.
   void Feed(const Input& input);

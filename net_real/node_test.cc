@@ -255,22 +255,13 @@ TEST_F(NodeTest, PeerThatGoesIsReportedOnce) {
 
 TEST_F(NodeTest, WhoMayNotStayReadsWhyThoughItGoesOnTalking) {
   server_.refusal = Refusal(v1::LIMIT_REACHED, "full; come back later");
-  v1::Hello hello = HelloOf("demo");
-  hello.set_features(v1::FEATURE_FAREWELL);
-  const Heard heard = TalkAndRead(FrameOf(MessageKind::kHello, hello));
+  const Heard heard = TalkAndRead(FrameOf(MessageKind::kHello, HelloOf("demo")));
   EXPECT_EQ(heard.kinds, (std::vector<MessageKind>{MessageKind::kHello, MessageKind::kFarewell}));
   EXPECT_EQ(heard.reason, "full; come back later");
   EXPECT_EQ(heard.end, asio::error::eof);
   EXPECT_TRUE(server_.up.empty());
   EXPECT_TRUE(server_.down.empty());
   EXPECT_EQ(server_.connection_count(), 0u);
-}
-
-TEST_F(NodeTest, WhoDoesNotKnowAFarewellIsSentNone) {
-  server_.refusal = Refusal(v1::LIMIT_REACHED, "full; come back later");
-  const Heard heard = TalkAndRead(FrameOf(MessageKind::kHello, HelloOf("demo")));
-  EXPECT_EQ(heard.kinds, std::vector<MessageKind>{MessageKind::kHello});
-  EXPECT_EQ(heard.end, asio::error::eof);
 }
 
 TEST_F(NodeTest, GuestsAreCountedUntilTheyLeaveWhoeverEndsIt) {
@@ -346,7 +337,9 @@ TEST_F(NodeTest, HeldMessageDiesWithItsConnection) {
 
 TEST_F(NodeTest, PeerThatDoesNotReadIsCutOff) {
   tcp::socket peer = RawPeer();
-  asio::write(peer, asio::buffer(FrameOf(MessageKind::kHello, HelloOf("demo"))));
+  v1::Hello client = HelloOf("demo");
+  client.set_role(v1::Hello::CLIENT);
+  asio::write(peer, asio::buffer(FrameOf(MessageKind::kHello, client)));
   ASSERT_TRUE(Until([&] { return server_.up.size() == 1; }));
   const std::string bulk(1 << 20, 'x');
   for (int i = 0; i < 64 && server_.down.empty(); ++i) {
@@ -358,7 +351,7 @@ TEST_F(NodeTest, PeerThatDoesNotReadIsCutOff) {
   EXPECT_EQ(server_.counters().overflowed, 1u);
 }
 
-TEST_F(NodeTest, ARelayOfZooKeeperClientsMayQueueTheWindowsOfManyClients) {
+TEST_F(NodeTest, AnotherReplicaMayLeaveALargeFrameMoreUnread) {
   tcp::socket peer = RawPeer();
   asio::write(peer, asio::buffer(FrameOf(MessageKind::kHello, HelloOf("demo"))));
   ASSERT_TRUE(Until([&] { return server_.up.size() == 1; }));
@@ -480,30 +473,6 @@ TEST(ClockTest, KeepsThePaceOfTheClockThatNobodyAdjusts) {
     ASSERT_LE(now, Raw() + SleptSoFar());
     last = now;
   }
-}
-
-// As programs were written when the clock had to be watched.
-class EarlierProgram : public Node {
- public:
-  explicit EarlierProgram(asio::io_context& io) : Node(io) {
-    WatchClock();
-    Feed(Boot{nullptr, EntropySeed(), {}, {}});
-  }
-
- private:
-  void Step(Time, const Input&, Effects&) override {}
-  ClockReading LookAtClocks() override { return ReadClocks(); }
-  int64_t RhoPpm() override { return 1'000; }
-};
-
-TEST(NodeOfEarlierReleases, StillBuildsAndRuns) {
-  asio::io_context io;
-  const EarlierProgram program(io);
-  const NodeCounters& counters = program.counters();
-  EXPECT_EQ(counters.steps, 1u);
-  EXPECT_EQ(counters.malformed + counters.overflowed, 0u);
-  const ClockReading reading = ReadClocks();
-  EXPECT_EQ(reading.now - reading.raw, reading.suspended);
 }
 
 }  // namespace

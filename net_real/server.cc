@@ -80,13 +80,6 @@ replica::ServerConfig ConfigOf(const ServerOptions& options, const Limits& limit
   return config;
 }
 
-// Clients of earlier releases require the id in a greeting to be that in the certificate [D-128].
-v1::Hello AsAnyReplica(v1::Hello hello) {
-  hello.set_true_member(hello.member());
-  hello.set_member(kAnyReplica.value());
-  return hello;
-}
-
 }  // namespace
 
 class RealServer::Host : public Node {
@@ -281,8 +274,7 @@ class RealServer::Host : public Node {
     hello_.set_process_id(static_cast<uint64_t>(getpid()));
     if (std::exchange(listening_, true)) return;
     const auto taken = AfterHandshake(tls_, [this](asio::ip::tcp::socket socket, std::shared_ptr<void> place, Security security) {
-      const bool masked = security.peer.has_value() && security.peer->replica == 0 && tls_->self().is_any_replica();
-      Accept(std::move(socket), masked ? AsAnyReplica(hello_) : hello_, std::move(place), std::move(security));
+      Accept(std::move(socket), hello_, std::move(place), std::move(security));
     });
     if (std::optional<Failure> failure = listener_.Listen(limits_.accepted(), taken)) return Fail(std::move(*failure));
     if (auto failure = zookeeper_.has_value() ? zookeeper_->Listen(limits_.accepted()) : std::nullopt) Fail(std::move(*failure));

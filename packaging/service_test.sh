@@ -33,13 +33,6 @@ for kind in proxy dns mirror watch; do
     fail "the unit of $kind does not read its configuration"
 done
 
-readonly former_user=$work/upgraded/etc/systemd/system/bramah-dns@demo.service.d/00-former-user.conf
-install -D /dev/null "$work/upgraded/etc/bramah/dns/demo.conf"
-for former in '' 0.5+1; do DPKG_ROOT=$work/upgraded sh packaging/debian/postinst configure "$former"; done
-[ ! -e "$former_user" ] || fail "a daemon that had its own user has lost it"
-DPKG_ROOT=$work/upgraded sh packaging/debian/postinst configure 0.4+1
-grep -qx User=bramah "$former_user" || fail "after an upgrade, a daemon cannot read its key"
-
 readonly wants=$work/root/etc/systemd/system/multi-user.target.wants
 mkdir -p "$wants"
 ln -s nowhere "$wants/bramah@demo.service"

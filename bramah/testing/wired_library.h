@@ -22,9 +22,9 @@ namespace bramah {
 
 class WiredLoop : public Loop {
  public:
-  explicit WiredLoop(uint64_t features)
+  WiredLoop()
       : cell_(
-            {}, [this](int client, Effects& effects) { Note(client, effects); }, features, "test") {}
+            {}, [this](int client, Effects& effects) { Note(client, effects); }, "test") {}
 
   void Post(std::function<void()> work) override { posted_.push_back(std::move(work)); }
   Time Now() const override { return cell_.now(); }
@@ -171,10 +171,7 @@ class WiredLoop : public Loop {
 // Objects of the library have to be destroyed before this one.
 class WiredLibrary {
  public:
-  static constexpr uint64_t kThisRelease = ~uint64_t{0};
-  static constexpr uint64_t kEarlierRelease = v1::FEATURE_OPERATORS - 1;
-
-  explicit WiredLibrary(uint64_t features = kThisRelease) : loop_(std::make_shared<WiredLoop>(features)) {}
+  WiredLibrary() : loop_(std::make_shared<WiredLoop>()) {}
   WiredLibrary(const WiredLibrary&) = delete;
   // Sessions that were closing are over after the grace period.
   ~WiredLibrary() {

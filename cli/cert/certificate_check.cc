@@ -104,8 +104,7 @@ class CertificateJudge {
     }
     if (without.empty()) return;
     Add("no_certificate",
-        ReplicasText(without) + (without.size() == 1 ? " runs without --tls, or is" : " run without --tls, or are") +
-            " from an earlier release",
+        ReplicasText(without) + (without.size() == 1 ? " runs without --tls" : " run without --tls"),
         "issue a certificate, write accept to the mode file beside it, and restart with --tls, one replica at a time");
   }
 

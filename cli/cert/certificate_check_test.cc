@@ -102,7 +102,7 @@ TEST_F(CertificateCheckTest, WhoCannotBeAskedOrHasNoCertificateKeepsOthersWaitin
   cell_[1].reply.clear_tls();
   EXPECT_EQ(Judged(),
             "unreachable: host:1 does not answer\n"
-            "no_certificate: replica 2 runs without --tls, or is from an earlier release\n"
+            "no_certificate: replica 2 runs without --tls\n"
             "next: ");
   cell_[0].refusal = "it is full; wait";
   EXPECT_EQ(Judged().substr(0, 43), "refused: host:1 cannot be queried: it is fu");

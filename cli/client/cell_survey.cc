@@ -95,8 +95,6 @@ class Surveyor {
   void AskMembers() {
     std::map<std::string, uint32_t> wanted;
     for (const v1::Member& member : Members()) wanted.emplace(member.endpoint(), member.id());
-    const v1::StatusReply* const best = BestInformed();
-    if (best != nullptr) wanted.emplace(best->master_endpoint(), best->master());  // all that releases before 0.3 report
     std::vector<std::string> endpoints;
     for (const auto& [endpoint, id] : wanted) {
       if (CanBeDialled(endpoint) && !results_.contains(endpoint)) endpoints.push_back(endpoint);

@@ -1,5 +1,5 @@
 // The exit codes, error codes and JSON fields that scripts rely on, as the released programs report them. Add rows and fields
-// freely. Change one only to correct a wrong result, and say so in docs/upgrades.md, which explains the commented rows.
+// freely. Change one only to correct a wrong result, and say so in CHANGELOG.md, which explains the commented rows.
 #include <algorithm>
 #include <csignal>
 #include <filesystem>

@@ -1,37 +1,61 @@
-// A cell in which one replica has never been seen: it may be of an earlier release, so calls that such a one does not know are not
-// made, and nobody notices.
+// A new cell of three serves every call while one of its initial members has never started, and takes that member in later.
 #include <string>
 #include <vector>
 
 #include "cli/testing/test_servers.h"
 #include "gtest/gtest.h"
-#include "nlohmann/json.hpp"
 
 namespace bramah::cli {
 namespace {
 
-class UpdatingTest : public ServersTest {};
-
-TEST_F(UpdatingTest, FilesAreWrittenCountedAndRemovedAllTheSame) {
-  const std::string first = TakePort();
-  const std::string second = TakePort();
-  const std::vector<std::string> flags = {"--members", "1=" + first + ",2=" + second + ",3=" + TakePort(), "--election-min",
-                                          kTestElectionMin};
-  environment_["BRAMAH_ENDPOINTS"] = first + "," + second;
-  StartServer("demo", 1, flags);
-  StartServer("demo", 2, flags);
-  for (const bool complete : {false, true}) {
-    SCOPED_TRACE(complete);
-    if (complete) StartServer("demo", 3, flags);
+class AbsentFounderTest : public ServersTest {
+ protected:
+  void SetUp() override {
+    ServersTest::SetUp();
+    const std::string first = TakePort();
+    const std::string second = TakePort();
+    absent_ = TakePort();
+    zookeeper_ = TakePort();
+    flags_ = {"--members", "1=" + first + ",2=" + second + ",3=" + absent_, "--election-min", kTestElectionMin};
+    environment_["BRAMAH_ENDPOINTS"] = first + "," + second;
+    std::vector<std::string> with_zookeeper = flags_;
+    with_zookeeper.insert(with_zookeeper.end(), {"--zookeeper", zookeeper_});
+    StartServer("demo", 1, with_zookeeper);
+    StartServer("demo", 2, flags_);
     ASSERT_TRUE(WaitFor([&] { return Run({"put", "/ls/demo/f", "7"}).code == 0; }));
-    EXPECT_EQ(Run({"add", "/ls/demo/f", "5"}).out, "12\n");
-    EXPECT_EQ(Run({"add", "/ls/demo/new", "5"}).out, "5\n");
-    const Finished put = Run({"-o", "json", "put", "/ls/demo/made", "x"});
-    EXPECT_EQ(nlohmann::json::parse(put.out)["created"], true) << put.err;
-    EXPECT_EQ(Run({"put", "--if-generation", "9", "/ls/demo/f", "x"}).code, 75);
-    for (const char* path : {"/ls/demo/f", "/ls/demo/new", "/ls/demo/made"}) EXPECT_EQ(Run({"rm", path}).code, 0) << path;
-    EXPECT_EQ(Run({"rm", "/ls/demo/f"}).code, 75);
   }
+
+  std::string absent_;
+  std::string zookeeper_;
+  std::vector<std::string> flags_;
+};
+
+TEST_F(AbsentFounderTest, EveryCallIsServed) {
+  const std::vector<std::vector<std::string>> commands = {
+      {"cat", "/ls/demo/f"},
+      {"stat", "/ls/demo/f"},
+      {"ls", "/ls/demo"},
+      {"add", "/ls/demo/f", "5"},
+      {"rm", "/ls/demo/f"},
+      {"lock", "--lease", "3s", "/ls/demo/lock", "--", "true"},
+      {"locks", "list", "/ls/demo"},
+      {"sessions", "list"},
+      {"cell", "new-secret"},
+      {"znode", "ls", "/", "--zookeeper", zookeeper_},
+      {"snapshot", "save", scratch_ + "/backup"},
+      {"members", "list"},
+      {"members", "transfer"},
+      {"members", "remove", "3"},
+  };
+  for (const std::vector<std::string>& command : commands) {
+    const Finished run = Run(command);
+    EXPECT_EQ(run.code, 0) << testing::PrintToString(command) << ": " << run.err;
+  }
+}
+
+TEST_F(AbsentFounderTest, TheMemberCatchesUpWhenItStarts) {
+  StartServer("demo", 3, flags_);
+  EXPECT_TRUE(WaitFor([&] { return Run({"--endpoints", absent_, "cat", "--read", "stale", "/ls/demo/f"}).out == "7"; }));
 }
 
 }  // namespace

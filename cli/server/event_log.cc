@@ -35,7 +35,7 @@ std::string WhyRefused(const CoreEvent& event) {
     case v1::OLDER_DIRECTORY:
       return failed + "one side's directory is an older copy that lacks later votes or writes; see 'bramah members replace'";
     case v1::WAS_REMOVED: return failed + "one side has left the cell; stop it, and remove its directory";
-    case v1::UNSUPPORTED: return failed + "one side runs an earlier release and lacks a feature that the cell uses; upgrade it";
+    case v1::UNSUPPORTED: return failed + "one side runs a release that is too old for this cell; upgrade it";
     default:
       return failed +
              "configuration mismatch; check that --cell, --id and --members agree, unless a replacement at the same address is "
@@ -101,7 +101,7 @@ std::string LineOf(const CoreEvent& event) {
     case CoreEvent::kPeerRefused: return WhyRefused(event);
     case CoreEvent::kWriteTooLarge:
       return absl::StrCat("a write of session ", absl::Hex(event.session.value(), absl::kZeroPad16)) +
-             " is blocked: it is too large for replicas of an earlier release; upgrade all replicas";
+             " is blocked: its log entry would exceed 64 MiB; end sessions that hold locks on the nodes that it removes";
     case CoreEvent::kStorageWaits:
       return "out of disk space, file descriptors (ulimit -n) or memory: storage operations are blocked and will be retried";
     case CoreEvent::kStorageServes: return "storage operations have resumed";

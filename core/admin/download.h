@@ -10,7 +10,7 @@
 namespace bramah::admin {
 
 // Returns whether `server` is one of the members that a GET_MEMBERS has listed. Another cell may answer at a member's address,
-// such as a restore drill. Earlier releases name no incarnation or no disks.
+// such as a restore drill. A replica with an empty log names no incarnation, and a new cell has not recorded its disks yet.
 inline bool IsListedMember(const v1::Configuration& cell, const v1::Hello& server) {
   if (server.incarnation() != 0 && server.incarnation() != cell.incarnation()) return false;
   return std::ranges::any_of(cell.members(), [&server](const v1::Member& member) {

@@ -63,12 +63,6 @@ constexpr std::array<CommandKindRow, kCommandKindsMax> ByKind() {
   return rows;
 }
 
-constexpr uint64_t AllFeatures() {
-  uint64_t features = v1::FEATURE_LOCKS | v1::FEATURE_LEASES | v1::FEATURE_ZOOKEEPER_EXTRAS;  // of fields, not of kinds
-  for (const CommandKindRow& row : kRows) features |= row.feature;
-  return features;
-}
-
 }  // namespace
 
 constinit const std::array<CommandKindRow, kCommandKindsMax> kRowsByKind = ByKind();
@@ -80,11 +74,6 @@ uint64_t FeaturesFor(const v1::Command& command) {
   for (const v1::Command& part : command.parts()) features |= RowOf(part.kind()).feature;
   for (const v1::Command& part : command.otherwise()) features |= RowOf(part.kind()).feature;
   return features;
-}
-
-uint64_t FeaturesOfCalls() {
-  static constexpr uint64_t kFeatures = AllFeatures();
-  return kFeatures;
 }
 
 }  // namespace bramah

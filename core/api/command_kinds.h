@@ -75,8 +75,6 @@ inline bool Has(v1::CommandKind kind, Trait::Bit trait) { return (RowOf(kind).tr
 inline v1::CommandKind ActOf(v1::CommandKind kind) { return Has(kind, Trait::kAtPath) ? RowOf(kind).act : kind; }
 // Features that the cell needs to have for the command and its parts.
 uint64_t FeaturesFor(const v1::Command& command);
-// All that some command needs. A replica that knows the table knows them.
-uint64_t FeaturesOfCalls();
 
 inline Road RoadOf(v1::CommandKind kind) { return RowOf(kind).road; }
 inline bool IsReadByPath(v1::CommandKind kind) { return Has(kind, Trait::kAtPath) && RoadOf(kind) == Road::kRead; }

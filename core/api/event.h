@@ -58,7 +58,7 @@ struct CoreEvent {
     // ---- server; behind all others, because traces are hashed with these numbers
     kPeerRefused,        // replica, code: another member was refused, or refused this one; told once until it fits. MIXED_CELLS: of
                          // another cell
-    kWriteTooLarge,      // session, command: it waits, for not all members take an entry as large as this would be
+    kWriteTooLarge,      // session, command: it waits, for its entry would fit into no frame
     kStoodStill,         // time = for how long: nothing reached the master, and it ends no session for that
     kStorageWaits,       // space, descriptors or memory are lacking: what needs them is tried again until it is done
     kStorageServes,      // all that waited is done

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/api/command_kinds.h"
+#include "core/api/features.h"
 #include "core/api/path.h"
 #include "core/base/hash.h"
 #include "core/base/probe.h"
@@ -173,7 +174,7 @@ Backup OfZnodes(zk::Store znodes, Position zxid, const std::string& cell, const 
   founding.set_contents(operators);
   v1::Command features;
   features.set_kind(v1::SET_FEATURES);
-  features.set_features(FeaturesOfCalls());
+  features.set_features(kFeatures);
   Probes probes;
   cell::Applied applied;
   // As in a new cell, whose first entry is its configuration.

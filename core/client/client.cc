@@ -299,14 +299,7 @@ void Client::State::On(const Boot& boot, Effects& out) {
 
 void Client::State::On(const ConnUp& up, Effects& out) { connection.OnUp(now, up, out); }
 
-// An answer can only be to blame for a stream that ended with bytes that are no frame.
-void Client::State::On(const ConnDown& down, Effects& out) {
-  if (down.conn == connection.up() && down.why == CloseReason::kMalformed) {
-    calls.OnBroken(Here(out));
-    stale.OnBroken(out);
-  }
-  connection.OnDown(now, down);
-}
+void Client::State::On(const ConnDown& down, Effects&) { connection.OnDown(now, down); }
 
 void Client::State::On(const ClockRate& rate, Effects& out) {
   if (rate.trusted == session.clock_trusted()) return;

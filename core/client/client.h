@@ -27,8 +27,6 @@
 //                 OPEN_MAY_CREATE in open_flags SET_CONTENTS_AT (unless it compares) and ADD_AT make the file if there is none;
 //                 Outcome.created says so. Changes wait for no other call: who wants an order waits for the answer. A read waits
 //                 for earlier changes of this client at, above or below its path [D-84].
-//                 UNSUPPORTED while some replica of the cell is of a release that does not know them, and until each has
-//                 been seen once: open the node instead [D-67]
 //   ACQUIRE       if it has to wait: when it is granted (OK), its handle is closed or released (CANCELLED), or its node deleted
 //                 (STALE_HANDLE). CANCELLED, too, for ever after somebody began to delete the node: open another handle
 //   CLOSE         never fails; gives up what is unanswered on the handle (CANCELLED, outcome unknown) [C-25]
@@ -94,12 +92,12 @@ struct ClientConfig {
   // only when something is read. For processes that read now and then and must not wait: for so long after a read it is asked all
   // the same.
   Duration cache_ready = 0;
-  // Keep answers for as long as the session lasts, as the library of earlier releases did: a dead client then holds up writes, and
+  // Keep answers for as long as the session lasts, as Chubby's library does: a dead client then holds up writes, and
   // a new master, for the rest of its lease.
   bool cache_by_session = false;
   // Proxies of the cell. Whenever a connection is needed each is tried once, before `endpoints`.
   std::vector<std::string> proxies = {};
-  // Wait longer for a master that is slow to accept, and ping as rarely as it asks [D-106]. Earlier releases did neither.
+  // Wait longer for a master that is slow to accept, and ping as rarely as it asks [D-106].
   bool backs_off = true;
 };
 
@@ -133,7 +131,7 @@ struct Watch {
 struct EndpointCell {
   std::string endpoint;
   std::string cell;      // the name of the cell it belongs to; empty: it has not said so
-  uint64_t cell_id = 0;  // tells cells of one name apart; 0: it does not know, or is of an older release
+  uint64_t cell_id = 0;  // tells cells of one name apart; 0: it does not know
   bool silent = false;   // it was asked, and cannot be reached or has not answered in time
 };
 

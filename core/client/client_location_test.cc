@@ -4,6 +4,7 @@
 #include <set>
 #include <string>
 
+#include "core/api/features.h"
 #include "core/client/testing/client_harness.h"
 
 namespace bramah::client {
@@ -213,6 +214,12 @@ TEST(ClientLocation, StrangersAreTurnedAway) {
   hello.set_version(1);
   hello.set_cell("demo");
   hello.set_role(v1::Hello::SERVER);
+  hello.set_features(kBaseline & ~uint64_t{v1::FEATURE_ANY_REPLICA});
+  EXPECT_TRUE(refuses("demo", &hello));
+  hello.set_proxy("p");  // which announces no baseline
+  EXPECT_FALSE(refuses("demo", &hello));
+  hello.clear_proxy();
+  hello.set_features(kBaseline);
   EXPECT_FALSE(refuses("demo", &hello));
   EXPECT_FALSE(refuses("local", &hello));
   EXPECT_TRUE(refuses("other", &hello));

@@ -4,9 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/base/keyed.h"
 #include "core/base/time.h"
-#include "core/client/session/draws.h"
 #include "core/client/testing/client_harness.h"
 
 namespace bramah::client {
@@ -111,7 +109,6 @@ TEST(ClientSession, NoncesFollowFromTheSecretAndNotFromTheSeed) {
   EXPECT_NE(known.first, known.second);
   EXPECT_NE(known, nonce(7, {1, 3}));
   EXPECT_NE(known, nonce(8, {1, 2})) << "a secret that is used again makes no nonce again";
-  EXPECT_EQ(nonce(7, {}).first, Draw(7, kSessionNonceDraw, 1, 1)) << "drivers of earlier releases give none";
 }
 
 // [C-58]

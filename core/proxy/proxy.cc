@@ -22,12 +22,10 @@ constexpr char kNoMaster[] = "the proxy cannot reach a master; see its log, or l
 
 bool IsDialled(ConnId conn) { return conn.value() % 2 == 1; }
 
-void SendAway(ConnId conn, const v1::Hello& theirs, v1::Code code, const std::string& reason, Effects& out) {
-  if ((theirs.features() & v1::FEATURE_FAREWELL) != 0) {
-    v1::Farewell& farewell = out.Send<v1::Farewell>(conn);
-    farewell.set_code(code);
-    farewell.set_reason(reason);
-  }
+void SendAway(ConnId conn, v1::Code code, const std::string& reason, Effects& out) {
+  v1::Farewell& farewell = out.Send<v1::Farewell>(conn);
+  farewell.set_code(code);
+  farewell.set_reason(reason);
   out.Close(conn, CloseReason::kForeign);
 }
 
@@ -114,7 +112,7 @@ void Proxy::FollowUplink(Effects& out) {
 // This proxy may be the only one that is cut off, and a holder with a short lease would lose its lock before `close_at_`.
 void Proxy::AwaitMaster(ConnId conn, Client& client, Effects& out) {
   if (!IsUrgent(client)) return Schedule(conn, client, kNever);
-  SendAway(conn, client.hello, v1::UNAVAILABLE, kNoMaster, out);
+  SendAway(conn, v1::UNAVAILABLE, kNoMaster, out);
   Remove(conn, out);
 }
 
@@ -126,7 +124,7 @@ void Proxy::RunDue(Effects& out) {
     close_at_ = kNever;
     closed_ = true;
     out.Event(CoreEvent::kProxyClosed).text = out.Keep(reported_refusal_ = uplink_.refusal());
-    for (const auto& [conn, client] : std::exchange(clients_, {})) SendAway(conn, client.hello, v1::UNAVAILABLE, kNoMaster, out);
+    for (const auto& [conn, client] : std::exchange(clients_, {})) SendAway(conn, v1::UNAVAILABLE, kNoMaster, out);
     due_.clear();
     leases_.clear();
     uplink_.ForgetClients();  // none relies on the former cell, which may have been restored as another
@@ -141,7 +139,7 @@ void Proxy::RunDue(Effects& out) {
 void Proxy::OnClientUp(const ConnUp& up, Effects& out) {
   if (up.peer == nullptr || clients_.contains(up.conn)) return;
   const v1::Hello& theirs = *up.peer;
-  const auto refuse = [&](v1::Code code, const std::string& reason) { SendAway(up.conn, theirs, code, reason, out); };
+  const auto refuse = [&](v1::Code code, const std::string& reason) { SendAway(up.conn, code, reason, out); };
   if (theirs.role() != v1::Hello::CLIENT || !theirs.proxy().empty()) {
     return refuse(v1::MALFORMED, "the endpoint is a proxy, which only clients may use; connect to a replica");
   }
@@ -188,7 +186,7 @@ void Proxy::OnClientMessage(ConnId conn, const Message& message, Effects& out) {
   if (found == clients_.end() || message.body == nullptr) return;
   Client& client = found->second;
   if (const bool passes = PassesProxy(message); !passes || message.body->ByteSizeLong() > kRelayedBytesMax) {
-    SendAway(conn, client.hello, v1::UNSUPPORTED, passes ? "the request is too large; send less at once" : kNotRelayed, out);
+    SendAway(conn, v1::UNSUPPORTED, passes ? "the request is too large; send less at once" : kNotRelayed, out);
     return Remove(conn, out);
   }
   if (const auto* const keep_alive = message.As<v1::KeepAlive>()) return OnKeepAlive(conn, client, *keep_alive, out);

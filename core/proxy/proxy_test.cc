@@ -1,3 +1,4 @@
+#include "core/api/features.h"
 #include "core/proxy/proxy.h"
 
 #include <gtest/gtest.h>
@@ -75,7 +76,7 @@ class ProxyTest : public testing::Test {
   void Serve() {
     v1::Hello hello;
     hello.set_role(v1::Hello::SERVER);
-    hello.set_features(v1::FEATURE_PROXIES);
+    hello.set_features(kFeatures);
     if (dialled_ != uplink_) Step(ConnUp{uplink_ = dialled_, &hello});
     v1::Relay relay;
     v1::Renewal& renewal = *relay.mutable_renewal();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/features.h"
 #include "core/api/proven.h"
 #include "core/base/check.h"
 #include "core/client/session/cell_record.h"
@@ -93,9 +94,9 @@ void Uplink::OnUp(Time now, const ConnUp& up, Effects& out) {
   if (up.conn != link_.conn || link_.up || up.peer == nullptr) return;
   const v1::Hello& peer = *up.peer;
   const bool replica = peer.role() == v1::Hello::SERVER && peer.proxy().empty() && MaySay(up.proven, peer);
-  if (!replica || (peer.features() & v1::FEATURE_PROXIES) == 0) {
+  if (!replica || !HasBaseline(peer.features())) {
     refusal_ = locator_.endpoint() +
-               (replica ? " runs a release without proxy support; upgrade it" : " is not a replica; list only replicas");
+               (replica ? " runs release 0.4 or earlier; upgrade it" : " is not a replica; list only replicas");
     return Abandon(now, CloseReason::kForeign, out);
   }
   if (Rejects(now, client::CellOf(peer), out)) return;

@@ -1,5 +1,4 @@
-// Which certificates a replica accepts in which role. A certificate for any replica is refused while a member of an earlier
-// release is connected, because that member would reject it [D-128].
+// Which certificates a replica accepts in which role [D-128].
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -16,7 +15,6 @@ namespace {
 class CertificateOfPeer : public testing::Test {
  protected:
   static constexpr ReplicaId kDialled{2};
-  static constexpr uint64_t kEarlierRelease = v1::FEATURE_ANY_REPLICA - 1;  // All features before that one.
 
   CertificateOfPeer() {
     server_.HangUp(server_.Dialled(kDialled));
@@ -28,11 +26,10 @@ class CertificateOfPeer : public testing::Test {
     return std::ranges::count(farewells, v1::CERTIFICATE_REFUSED, &v1::Farewell::code) > 0;
   }
 
-  // Lets r2 answer with these features and a certificate of `owner`. Returns whether the connection stays open.
-  bool AnswerDial(uint64_t features, ReplicaId owner) {
+  // Lets r2 answer with a certificate of `owner`. Returns whether the connection stays open.
+  bool AnswerDial(ReplicaId owner) {
     v1::Hello hello = server_.PeerHello(kDialled.value());
     hello.set_role(v1::Hello::SERVER);
-    hello.set_features(features);
     const Proven proven = {owner, ""};
     const ConnId conn = server_.Dialled(kDialled);
     server_.AnswerDial(kDialled, hello, &proven);
@@ -52,7 +49,7 @@ class CertificateOfPeer : public testing::Test {
     return !refused;
   }
 
-  void ExpectEachCertificateOnlyInItsRoles(bool accepts_any_replica) {
+  void ExpectEachCertificateOnlyInItsRoles() {
     struct Row {
       const char* owner;
       Proven proven;
@@ -63,7 +60,7 @@ class CertificateOfPeer : public testing::Test {
     const Row rows[] = {
         {"r2", {kDialled, ""}, true, true, false},
         {"r3", {ReplicaId(3), ""}, false, true, false},
-        {"any replica", {kAnyReplica, ""}, accepts_any_replica, accepts_any_replica, false},
+        {"any replica", {kAnyReplica, ""}, true, true, false},
         {"ann", {ReplicaId(), "ann"}, false, false, true},
         {"bob", {ReplicaId(), "bob"}, false, false, false},
     };
@@ -79,26 +76,8 @@ class CertificateOfPeer : public testing::Test {
 };
 
 TEST_F(CertificateOfPeer, IsAcceptedOnlyInItsRoles) {
-  ASSERT_TRUE(AnswerDial(kEveryFeature, kAnyReplica));
-  ExpectEachCertificateOnlyInItsRoles(/*accepts_any_replica=*/true);
-  server_.HangUp(server_.Dialled(kDialled));
-  ExpectEachCertificateOnlyInItsRoles(/*accepts_any_replica=*/true);
-}
-
-TEST_F(CertificateOfPeer, ForAnyReplicaIsRefusedWhileAnEarlierReleaseIsConnected) {
-  ASSERT_TRUE(AnswerDial(kEarlierRelease, kDialled));
-  ExpectEachCertificateOnlyInItsRoles(/*accepts_any_replica=*/false);
-}
-
-TEST_F(CertificateOfPeer, ForAnyReplicaIsAcceptedWhenTheEarlierReleaseIsDown) {
-  ASSERT_TRUE(AnswerDial(kEarlierRelease, kDialled));
-  server_.HangUp(server_.Dialled(kDialled));
-  ExpectEachCertificateOnlyInItsRoles(/*accepts_any_replica=*/true);
-}
-
-TEST_F(CertificateOfPeer, ForAnyReplicaIsAcceptedWhenTheEarlierReleaseWasTurnedAway) {
-  ASSERT_FALSE(AnswerDial(v1::FEATURE_FAREWELL, kDialled));
-  ExpectEachCertificateOnlyInItsRoles(/*accepts_any_replica=*/true);
+  ASSERT_TRUE(AnswerDial(kAnyReplica));
+  ExpectEachCertificateOnlyInItsRoles();
 }
 
 }  // namespace

@@ -34,15 +34,6 @@ TEST(ChosenLease, OutsideItsRangeIsThatOfTheCell) {
   }
 }
 
-TEST(ChosenLease, IsThatOfTheCellWhileAMemberDoesNotKnowIt) {
-  LoneServer server(3);
-  server.Follow();
-  server.RunUntil([&] { return server.view().phase == Phase::kServing; });
-  const v1::CreateSessionReply created = CreateWithLease(server, server.Connect(), 2 * kSecond);
-  EXPECT_EQ(created.chosen_ns(), 0);
-  EXPECT_EQ(created.lease_ns(), kTestLease);
-}
-
 TEST(ChosenLease, IsRenewedAfterAnEighth) {
   LoneServer server;
   const ConnId conn = server.Connect();

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/admission/limits.h"
+#include "core/api/features.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/cell/cell.h"
@@ -55,7 +56,7 @@ struct ServerConfig {
   std::vector<std::string> operators;  // of a cell that this replica founds, the same on every founder; empty: everyone [D-75]
   std::string superuser;               // an operator on this replica whatever the ACLs say; empty: nobody
   FoundingRules founding;
-  uint64_t features = ~uint64_t{0};    // bits of v1::Feature that it may announce; a simulated earlier release has fewer
+  uint64_t features = kFeatures;       // bits of v1::Feature that it knows; simulated releases differ in them
 
   // Raft timing, this replica's own. An election timeout is drawn from [election_min, 2 * election_min] of the configuration in
   // force. A heartbeat that is too slow for that is shortened.
@@ -77,7 +78,6 @@ struct ServerConfig {
   // Leases are made so long, but no longer than a minute, that all sessions together send one KeepAlive per so much; 0: their
   // number does not count [D-25]. Their pings are spaced in proportion [D-106].
   Duration keepalive_spacing = kSecond / 1'500;
-  uint64_t frame_bytes_max = kFrameLengthMax;  // that a replica takes which does not know FEATURE_LARGE_FRAMES
   uint32_t session_items_max = 512;         // unacknowledged items of a session from which on it loses events, and is told so
   uint32_t requests_inflight_max = 4'096;   // client commands proposed and not yet applied
   uint32_t writes_held_max = 65'536;        // client commands that wait until caches are flushed

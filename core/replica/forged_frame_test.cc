@@ -120,21 +120,5 @@ TEST_F(ForgedFrame, OfAReplicaThatMayOnlyAskForTheStatus) {
   EXPECT_EQ(server_.view().sessions, 1u);
 }
 
-// [D-128]
-TEST(AnyReplica, IsRefusedWhileAConnectedMemberWouldRejectItsCertificate) {
-  for (const bool upgraded : {false, true}) {
-    LoneServer server(/*members=*/3);
-    server.Run(kMillisecond);
-    v1::Hello others;
-    others.set_features(upgraded ? v1::FEATURE_ANY_REPLICA : v1::FEATURE_FAREWELL);
-    server.Follow(others);
-    v1::Hello hello;
-    hello.set_role(v1::Hello::PEER);
-    hello.set_member(3);
-    const Proven any{kAnyReplica, ""};
-    EXPECT_NE(server.HasClosed(server.Connect(hello, &any)), upgraded);
-  }
-}
-
 }  // namespace
 }  // namespace bramah::replica

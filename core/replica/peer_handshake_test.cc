@@ -62,20 +62,16 @@ TEST_F(PeerHandshake, RefusesAMemberWithAnotherDirectory) {
   EXPECT_FALSE(Admits(hello));
 }
 
-TEST_F(PeerHandshake, RefusesAMemberThatLacksAFeatureInUse) {
-  const uint64_t in_use = server_.view().cell->features() | server_.view().configuration->features();
-  ASSERT_NE(in_use, 0u);
-  for (uint64_t feature = 1; feature <= v1::Feature_MAX; feature *= 2) {
-    v1::Hello hello = server_.PeerHello(kMember);
-    hello.set_features(kEveryFeature & ~feature);
-    EXPECT_EQ(Admits(hello), (feature & in_use) == 0) << feature;
+TEST_F(PeerHandshake, RefusesWhoeverLacksABitOfTheBaseline) {
+  for (const uint32_t id : {kMember, kFutureMember}) {
+    v1::Hello hello = server_.PeerHello(id);
+    hello.set_features(kBaseline);
+    EXPECT_TRUE(Admits(hello)) << id;
+    for (uint64_t feature = 1; feature <= kBaseline; feature *= 2) {
+      hello.set_features(kEveryFeature & ~feature);
+      EXPECT_FALSE(Admits(hello)) << id << " " << feature;
+    }
   }
-}
-
-TEST_F(PeerHandshake, DoesNotJudgeTheFeaturesOfAFutureMember) {
-  v1::Hello hello = server_.PeerHello(kFutureMember);
-  hello.clear_features();
-  EXPECT_TRUE(Admits(hello));
 }
 
 TEST(PeerHandshakeWithoutDisks, AdmitsAMemberWithAnyDirectory) {

@@ -7,7 +7,6 @@
 
 #include "absl/container/btree_set.h"
 #include "absl/strings/str_join.h"
-#include "core/api/command_kinds.h"
 #include "core/raft/members.h"
 #include "core/replica/server_state.h"
 
@@ -32,11 +31,12 @@ std::string OperatorsOf(const ServerConfig& config) {
   return sorted.empty() ? "" : absl::StrJoin(sorted, "\n") + "\n";
 }
 
-// A replica that would not apply the operators must never receive the entry that names them. All founders write the same first
-// entry, so it names no later features.
+// All founders must write the same first entry, whatever their releases, so these bits never change.
+constexpr uint64_t kFeaturesOfFirstEntry = v1::FEATURE_PATHS | v1::FEATURE_MEMBERS | v1::FEATURE_SECRETS | v1::FEATURE_OPERATORS;
+
 v1::Configuration BootstrapOf(const ServerConfig& config) {
   v1::Configuration bootstrap = config.bootstrap;
-  if (!config.operators.empty()) bootstrap.set_features(FeaturesOfCalls() & (2 * v1::FEATURE_OPERATORS - 1));
+  if (!config.operators.empty()) bootstrap.set_features(kFeaturesOfFirstEntry);
   return bootstrap;
 }
 
@@ -245,7 +245,7 @@ void Server::State::FollowRole(raft::Context& ctx) {
 
 // From then on nobody passes for a member because he has its number and its endpoint: a lost directory does not vote [D-31].
 void Server::State::NameDisks(raft::Context& ctx) {
-  if (!raft.MayChangeMembers() || (cell.features() & v1::FEATURE_MEMBERS) == 0) return;
+  if (!raft.MayChangeMembers()) return;
   const auto named = peers.WithDisks(raft.configuration(), raft.configuration_version(), hello());
   if (named.has_value()) raft.ChangeMembers(ctx, *named);
 }

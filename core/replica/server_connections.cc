@@ -35,14 +35,6 @@ Refusal JudgeCaller(const v1::Hello& ours, const raft::Raft& raft, const v1::Hel
   return Judge(ours, before, theirs, ReplicaId(), required);
 }
 
-// A replica that only some members accept would leave the cell with fewer working links than it seems to have [D-128].
-Refusal JudgeCertificate(const Peers& peers, const ConnUp& up) {
-  if (!MaySay(up.proven, *up.peer)) return NotProven();
-  if (up.proven == nullptr || up.proven->replica != kAnyReplica) return {};
-  const std::vector<ReplicaId> old = peers.Lacking(v1::FEATURE_ANY_REPLICA);
-  return old.empty() ? Refusal() : AnyReplicaTooEarly(old.front());
-}
-
 }  // namespace
 
 void Server::State::JoinCell(raft::Context& ctx, uint64_t cell_id) {
@@ -86,7 +78,7 @@ void Server::State::TurnAwayMisfits(raft::Context& ctx) {
 
 void Server::State::Disconnect(raft::Context& ctx, ConnId conn, const Refusal& refusal) {
   BRAMAH_CHECK(inbound.accepted().contains(conn));
-  TurnAway(conn, inbound.accepted().at(conn).features, refusal, ctx.out);
+  TurnAway(conn, refusal, ctx.out);
   Forget(conn);
 }
 
@@ -99,7 +91,7 @@ void Server::State::Forget(ConnId conn) {
 
 void Server::State::Disown(raft::Context& ctx, ReplicaId member) {
   // If not now, then when it is dialled again.
-  if (!raft.MayChangeMembers() || (cell.features() & v1::FEATURE_MEMBERS) == 0) return;
+  if (!raft.MayChangeMembers()) return;
   raft.ChangeMembers(ctx, WithoutDisk(raft.configuration(), member));
 }
 
@@ -107,7 +99,7 @@ void Server::State::Refuse(raft::Context& ctx, ReplicaId member, ConnId dialled,
                            const v1::Evidence& evidence) {
   ReportRefusal(member, refusal.code, ctx.out);
   HangUp(ctx, dialled);
-  TurnAway(dialled, peers.FeaturesOf(member), refusal, ctx.out, evidence);
+  TurnAway(dialled, refusal, ctx.out, evidence);
 }
 
 void Server::State::ReportRefusal(ReplicaId member, v1::Code code, Effects& out) {
@@ -134,13 +126,13 @@ void Server::State::HangUp(raft::Context& ctx, ConnId dialled) {
 }
 
 void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const ConnUp& up) {
-  if (const Refusal unproven = JudgeCertificate(peers, up)) return Refuse(ctx, member, up.conn, unproven);
+  if (!MaySay(up.proven, *up.peer)) return Refuse(ctx, member, up.conn, NotProven());
   const Refusal refusal = Judge(hello(), raft.configuration(), *up.peer, member, RequiredFeatures());
   // The features of whoever else answers at a member's address say nothing of that member [D-66].
   if (refusal.code == v1::MALFORMED || refusal.code == v1::MIXED_CELLS || refusal.code == v1::PERMISSION_DENIED) {
     ReportRefusal(member, refusal.code, ctx.out);
     HangUp(ctx, up.conn);
-    return TurnAway(up.conn, up.peer->features(), refusal, ctx.out, EvidenceAbout(raft, peers, hello(), *up.peer));
+    return TurnAway(up.conn, refusal, ctx.out, EvidenceAbout(raft, peers, hello(), *up.peer));
   }
   peers.Greeted(member, *up.peer);
   if (refusal) return Refuse(ctx, member, up.conn, refusal, EvidenceAbout(raft, peers, hello(), *up.peer));
@@ -169,15 +161,15 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
   const bool of_replica = as_member && theirs.proxy().empty() && theirs.cell() == config->cell && MaySay(up.proven, theirs);
   if (of_replica) standing.Hear(ctx.now, raft, theirs, dialled);
   if (dialled) return OnDialledUp(ctx, dialled, up);
-  if (const Refusal unproven = JudgeCertificate(peers, up)) return TurnAway(up.conn, theirs.features(), unproven, ctx.out);
+  if (!MaySay(up.proven, theirs)) return TurnAway(up.conn, NotProven(), ctx.out);
   const ReplicaId member(theirs.role() == v1::Hello::PEER ? theirs.member() : 0);
   if (const Refusal refusal = JudgeCaller(hello(), raft, theirs, RequiredFeatures())) {
     ReportRefusal(member, refusal.code, ctx.out);
-    return TurnAway(up.conn, theirs.features(), refusal, ctx.out, EvidenceAbout(raft, peers, hello(), theirs));
+    return TurnAway(up.conn, refusal, ctx.out, EvidenceAbout(raft, peers, hello(), theirs));
   }
   if (member && HasForgotten(raft, peers, hello(), theirs)) {
     ReportRefusal(member, v1::OLDER_DIRECTORY, ctx.out);
-    return TurnAway(up.conn, theirs.features(), OlderDirectory(), ctx.out, EvidenceAbout(raft, peers, hello(), theirs));
+    return TurnAway(up.conn, OlderDirectory(), ctx.out, EvidenceAbout(raft, peers, hello(), theirs));
   }
   Admit(ctx, up.conn, theirs, member);
 }
@@ -185,7 +177,7 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
 void Server::State::Admit(raft::Context& ctx, ConnId conn, const v1::Hello& theirs, ReplicaId member) {
   if (const std::optional<v1::Farewell> full = inbound.Admit(ctx.now, conn, theirs, member, cell.session_count())) {
     ctx.out.probes().Reach(PROBE(kClientRejected));
-    return TurnAway(conn, theirs.features(), {full->code(), full->reason()}, ctx.out);
+    return TurnAway(conn, {full->code(), full->reason()}, ctx.out);
   }
   if (member) peers.Greeted(member, theirs);
   if (theirs.session() != 0) master.OnConnUp(ForMaster(ctx), theirs);

@@ -41,7 +41,7 @@ void Server::State::OnRelay(raft::Context& ctx, ConnId link, const v1::Relay& re
 void Server::State::OnChannelUp(raft::Context& ctx, ConnId channel, const v1::Hello& theirs) {
   const Refusal refusal = IsHelloOfClient(theirs) ? Judge(hello(), raft.configuration(), theirs, ReplicaId())
                                                   : Refusal{v1::MALFORMED, "only clients may use a proxy; connect to a replica"};
-  refusal ? TurnAway(channel, theirs.features(), refusal, ctx.out) : Admit(ctx, channel, theirs, ReplicaId());
+  refusal ? TurnAway(channel, refusal, ctx.out) : Admit(ctx, channel, theirs, ReplicaId());
 }
 
 void Server::State::ForgetProxy(ConnId link) {

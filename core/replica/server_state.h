@@ -47,7 +47,6 @@ struct Server::State {
     uint64_t ConfirmedRound() const override;
     std::string Admit(ConnId conn, const std::string& principal, SessionId session) override;
     void HasSession(ConnId conn) override;
-    bool has_extras() const override;
     Duration authority_margin() const override;
     bool LedRecently() const override;
     admission::Overload& overload() override { return s_.master.overload(); }
@@ -118,7 +117,7 @@ struct Server::State {
 
   // The cell that this replica belongs to has become known: what belongs to another one goes.
   void JoinCell(raft::Context& ctx, uint64_t cell_id);
-  uint64_t RequiredFeatures() const { return standing.RequiredFeatures(raft, cell); }
+  uint64_t RequiredFeatures() const { return standing.RequiredFeatures(cell); }
   // Disconnects members that have another disk than the cell knows, or lack a required feature. Once in each step.
   void TurnAwayMisfits(raft::Context& ctx);
   // The cell will know the member by no disk at all: what it promised is lost.

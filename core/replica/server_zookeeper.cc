@@ -51,9 +51,7 @@ zk::Followers Server::State::ZkReplica::followers() const {
   return followers;
 }
 
-bool Server::State::ZkReplica::serves() const {
-  return s_.master.phase() == Phase::kServing && (s_.cell.features() & v1::FEATURE_ZOOKEEPER) != 0 && OpeningWait() == 0;
-}
+bool Server::State::ZkReplica::serves() const { return s_.master.phase() == Phase::kServing && OpeningWait() == 0; }
 
 // A restored cell waits a minute for the clients of its predecessor, which is too short for a longer session timeout [D-80].
 // A restore ends all sessions, so one that exists shows that an earlier master has done the waiting.
@@ -71,8 +69,6 @@ std::string Server::State::ZkReplica::Admit(ConnId conn, const std::string& prin
 }
 
 void Server::State::ZkReplica::HasSession(ConnId conn) { s_.inbound.ZooKeeperHasSession(conn); }
-
-bool Server::State::ZkReplica::has_extras() const { return (s_.cell.features() & v1::FEATURE_ZOOKEEPER_EXTRAS) != 0; }
 
 // Longer than a leader that commits entries stays without a majority.
 Duration Server::State::ZkReplica::authority_margin() const { return 2 * s_.raft.configuration().election_min_ns(); }
@@ -127,15 +123,11 @@ void Server::State::OnZkClientUp(raft::Context& ctx, const ConnUp& up) {
 void Server::State::OnZkRelayUp(raft::Context& ctx, const ConnUp& up) {
   Refusal refusal =
       MaySay(up.proven, *up.peer) ? Judge(hello(), raft.configuration(), *up.peer, zookeeper.gateway().master()) : NotProven();
-  if (!refusal && (up.peer->features() & v1::FEATURE_ZOOKEEPER) == 0) {
-    refusal = {v1::UNSUPPORTED, "the master runs an earlier release; upgrade all replicas"};
-  }
   if (MaySay(up.proven, *up.peer) && HasForgotten(raft, peers, hello(), *up.peer)) {
     if (!refusal) refusal = OlderDirectory();
-    SendFarewell(up.conn, up.peer->features(), refusal, ctx.out, EvidenceAbout(raft, peers, hello(), *up.peer));
+    SendFarewell(up.conn, refusal, ctx.out, EvidenceAbout(raft, peers, hello(), *up.peer));
   }
-  const bool keeps_window = (up.peer->features() & hello().features() & v1::FEATURE_ZOOKEEPER_EXTRAS) != 0;
-  zookeeper.gateway().OnRelayUp(ZkReplica(*this, ctx).context(), refusal.reason, keeps_window);
+  zookeeper.gateway().OnRelayUp(ZkReplica(*this, ctx).context(), refusal.reason);
 }
 
 void Server::State::SettleZooKeeper(raft::Context& ctx) {

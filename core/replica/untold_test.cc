@@ -13,10 +13,7 @@ constexpr uint64_t kLockHandle = 5;
 // "/f" is held by one session and waited for by another.
 class Untold : public testing::Test {
  protected:
-  explicit Untold(uint64_t features = 0, uint32_t members = 1) : server_(members) {
-    v1::Hello others;
-    others.set_features(features);
-    if (members > 1) server_.Follow(others);
+  Untold() {
     server_.RunUntil([this] { return server_.view().phase == Phase::kServing; });
     holder_ = server_.Create(holders_, 1);
     waiter_ = server_.Create(waiters_, 2);
@@ -88,28 +85,6 @@ TEST_F(Untold, NorOneThatWasToldInAnswerToACopyOfTheAcquire) {
   EndHolder();
   EXPECT_EQ(server_.Call(waiters_, acquire_).outcome().code(), v1::OK);
   EXPECT_TRUE(NamedAtItsEnd().empty());
-}
-
-class UntoldAmongOthers : public Untold {
- protected:
-  explicit UntoldAmongOthers(uint64_t features = v1::FEATURE_FAREWELL) : Untold(features, 3) {}
-};
-
-TEST_F(UntoldAmongOthers, NothingIsNamedThatOneOfThemDoesNotKnow) {
-  server_.HangUp(waiters_);
-  EndHolder();
-  EXPECT_TRUE(NamedAtItsEnd().empty());
-}
-
-class UntoldAmongEquals : public UntoldAmongOthers {
- protected:
-  UntoldAmongEquals() : UntoldAmongOthers(v1::FEATURE_UNTOLD) {}
-};
-
-TEST_F(UntoldAmongEquals, ItIsWhenAllKnowIt) {
-  server_.HangUp(waiters_);
-  EndHolder();
-  EXPECT_EQ(NamedAtItsEnd(), std::vector<uint64_t>{kLockHandle});
 }
 
 }  // namespace

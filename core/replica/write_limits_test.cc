@@ -1,7 +1,6 @@
-// What a master takes into the log: only what every member can store, and from nobody so much that others find no room.
+// What a master takes into the log: only what fits into a frame, and from nobody so much that others find no room.
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <string>
 
 #include "core/replica/master/entry_size.h"
@@ -10,11 +9,9 @@
 namespace bramah::replica {
 namespace {
 
-constexpr uint64_t kSmallFrame = 4'096;
-
 class WriteLimits : public testing::Test {
  protected:
-  WriteLimits() : server_(3, true, [](ServerConfig& config) { config.frame_bytes_max = kSmallFrame; }) {
+  WriteLimits() : server_(3) {
     server_.Follow();
     server_.RunUntil([this] { return server_.view().phase == Phase::kServing; });
     session_ = server_.Create(conn_, 1);
@@ -40,33 +37,12 @@ class WriteLimits : public testing::Test {
     request.mutable_command()->set_contents(std::string(bytes, 'x'));
     return request;
   }
-  bool Said(CoreEvent::Kind kind) const {
-    const auto& events = server_.events();
-    return std::any_of(events.begin(), events.end(), [kind](const CoreEvent& event) { return event.kind == kind; });
-  }
 
   LoneServer server_;
   ConnId conn_ = server_.Connect();
   uint64_t session_ = 0;
   uint64_t digits_ = 0;
 };
-
-TEST_F(WriteLimits, AnEntryThatOneMemberWouldNotTakeWaitsUntilAllDo) {
-  const LogIndex before = server_.view().log->last();
-  server_.Send(conn_, Write(session_, 2, kSmallFrame));
-  EXPECT_EQ(server_.view().log->last(), before);
-  EXPECT_TRUE(Said(CoreEvent::kWriteTooLarge));
-  EXPECT_EQ(server_.view().held_since, kNever) << "no cache is to blame";
-  server_.Send(conn_, Write(session_, 3, kSmallFrame / 2));
-  EXPECT_EQ(server_.Take<v1::Reply>(conn_).size(), 1u) << "others go on";
-  v1::Hello later;
-  later.set_features(v1::FEATURE_LARGE_FRAMES);
-  server_.Follow(later);
-  const auto replies = server_.Take<v1::Reply>(conn_);
-  ASSERT_EQ(replies.size(), 1u);
-  EXPECT_EQ(replies[0].id(), 2u);
-  EXPECT_EQ(replies[0].outcome().code(), v1::OK);
-}
 
 TEST_F(WriteLimits, ACommandThatIsTooLargeByItselfIsRefused) {
   v1::Command close = CommandOf(v1::CLOSE, session_, 2);

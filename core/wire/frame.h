@@ -20,7 +20,7 @@ namespace bramah {
 inline constexpr size_t kFrameHeaderBytes = 8;
 // Largest `length` that every receiver accepts: contents of 256 KiB, or one append batch, with room to spare.
 inline constexpr uint32_t kFrameLengthMax = 4 << 20;
-// The same between replicas that both said FEATURE_LARGE_FRAMES.
+// The same between two replicas.
 inline constexpr uint32_t kLargeFrameLengthMax = 64 << 20;
 // Of a client's Request, so that the entry made of it still fits into a frame.
 inline constexpr uint32_t kRequestLengthMax = kFrameLengthMax - (64 << 10);
@@ -30,8 +30,8 @@ inline constexpr uint32_t kRequestLengthMax = kFrameLengthMax - (64 << 10);
 enum class Sender : uint8_t {
   kStranger,      // has not said Hello: that and nothing else, of at most 4 KiB, its texts of at most 255 bytes
   kClient,        // a Request or Relay of kRequestLengthMax, other kinds of 64 KiB; at most 1,024 messages within one
-  kReplica,       // kFrameLengthMax
-  kLargeReplica,  // kLargeFrameLengthMax
+  kReplica,       // to a client or a proxy: kFrameLengthMax
+  kLargeReplica,  // to another replica: kLargeFrameLengthMax
 };
 
 // Appends the frame of (kind, body) to `out`.

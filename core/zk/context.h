@@ -25,8 +25,7 @@ struct Options {
   // No ACL restricts a connection that has logged in as this identity, "digest:ID" or "sasl:ID". Empty: there is none.
   std::string super_login;
 
-  // Only those of the master count, and the log records what it made of them. They can allow more than the defaults
-  // only once the cell has FEATURE_ZOOKEEPER_EXTRAS.
+  // Only those of the master count, and the log records what it made of them.
   uint64_t request_bytes_max = kRequestBytesDefault;  // at most kRequestBytesMax
   Duration timeout_min = kTimeoutMinMs * kMillisecond;
   Duration timeout_max = kTimeoutMaxMs * kMillisecond;
@@ -82,8 +81,6 @@ class Replica {
 
   virtual bool leads() const = 0;
   virtual Followers followers() const = 0;
-  // Whether the cell has FEATURE_ZOOKEEPER_EXTRAS.
-  virtual bool has_extras() const = 0;
   // Whether a majority has confirmed this replica's latest leadership within the margin, so no other master began before that.
   virtual Duration authority_margin() const = 0;
   virtual bool LedRecently() const = 0;
@@ -93,7 +90,7 @@ class Replica {
   virtual Time ChargeRequest(const std::string& principal, Time arrived) = 0;
   virtual void ChargeResponse(const std::string& principal, size_t bytes) = 0;
 
-  // It is the master, and the cell has FEATURE_ZOOKEEPER. The rest REQUIRES that.
+  // It is the master, and the cell is open. The rest REQUIRES that.
   virtual bool serves() const = 0;
   // Whether it may answer now without asking a majority [L1].
   virtual bool HasLease() const = 0;

@@ -112,7 +112,6 @@ TEST_F(FrontEndTest, AClientThatIsDroppedAgainAndAgainNeitherFillsTheLogNorHides
 
 TEST_F(FrontEndTest, AllWatchesOfALargeSetWatchesAreRestored) {
   cell_.options.request_bytes_max = 4 << 20;
-  cell_.extras = true;
   const Client watcher = Open();
   constexpr int kPaths = 1'100;
   const auto path_of = [](int number) { return absl::StrCat("/", number, std::string(1'000, 'n')); };
@@ -478,26 +477,20 @@ TEST_F(FrontEndTest, APauseIsNotChargedToATtl) {
   }
 }
 
-TEST_F(FrontEndTest, TheRangeOfTimeoutsIsASettingOnceTheCellHasTheFeature) {
+TEST_F(FrontEndTest, TheRangeOfTimeoutsIsASetting) {
   cell_.options.timeout_min = kSecond;
   cell_.options.timeout_max = 90 * kSecond;
-  for (const bool extras : {false, true}) {
-    cell_.extras = extras;
-    EXPECT_EQ(Open(HandshakeFrame(0, "", 1)).timeout_ms, extras ? 1'000 : 4'000);
-    EXPECT_EQ(Open(HandshakeFrame(0, "", 999'000)).timeout_ms, extras ? 90'000 : 40'000);
-    EXPECT_EQ(cell_.store()->has_extras(), extras);
-  }
+  EXPECT_EQ(Open(HandshakeFrame(0, "", 1)).timeout_ms, 1'000);
+  EXPECT_EQ(Open(HandshakeFrame(0, "", 999'000)).timeout_ms, 90'000);
+  EXPECT_TRUE(cell_.store()->has_extras());
 }
 
-TEST_F(FrontEndTest, TheRequestSizeIsASettingOnceTheCellHasTheFeature) {
+TEST_F(FrontEndTest, TheRequestSizeIsASetting) {
   cell_.options.request_bytes_max = kRequestBytesMax;
   const size_t most = kRequestBytesMax - Jute(1, Create("/big")).bytes.size();
-  for (const auto& [extras, bytes] : {std::pair(false, size_t{1} << 20), {true, most + 1}}) {
-    cell_.extras = extras;
-    const Client client = Open();
-    EXPECT_EQ(Ask(client, Create("/big", 0, OpenAcl(), std::string(bytes, 'x'))), "");
-    EXPECT_FALSE(cell_.IsOpen(client.conn));
-  }
+  const Client client = Open();
+  EXPECT_EQ(Ask(client, Create("/big", 0, OpenAcl(), std::string(most + 1, 'x'))), "");
+  EXPECT_FALSE(cell_.IsOpen(client.conn));
   EXPECT_EQ(Ask(Open(), Create("/big", 0, OpenAcl(), std::string(most, 'x'))), "0");
   EXPECT_EQ(cell_.store()->tree().Find("/big")->data.size(), most);
 }
@@ -525,7 +518,7 @@ TEST_F(FrontEndTest, ATtlNeedsItsModeAndItsRange) {
   for (const auto& [mode, ttl] : {std::pair(5, int64_t{0}), {6, -1}, {5, int64_t{1} << 40}, {0, 1'000}, {1, 1'000}, {7, 1'000}})
     EXPECT_EQ(Ask(client, Jute(OpCode::kCreateTtl, "/t", "", OpenAcl(), mode, ttl)), Code(Error::kBadArguments)) << mode << ttl;
   EXPECT_EQ(Ask(client, Create("/t", 5)), Code(Error::kBadArguments));
-  cell_.extras = false;
+  cell_.options.allows_ttl = false;
   EXPECT_EQ(Ask(client, Jute(OpCode::kCreateTtl, "/t", "", OpenAcl(), 5, int64_t{1})), Code(Error::kUnimplemented));
 }
 
@@ -544,8 +537,6 @@ TEST_F(FrontEndTest, OnlyTheDriverGivesASaslIdentity) {
     EXPECT_EQ(Ask(ann, Jute(OpCode::kGetData, path, false)), "0");
     EXPECT_EQ(Ask(impostor, Jute(OpCode::kGetData, path, false)), Code(Error::kNoAuth));
   }
-  cell_.extras = false;
-  EXPECT_EQ(Ask(ann, Create("/early", 0, AclOf("sasl", "ann"))), Code(Error::kInvalidAcl));
 }
 
 TEST_F(FrontEndTest, ADigestIdentityBeyondTheLimitFailsAndDisconnects) {

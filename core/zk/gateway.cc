@@ -124,13 +124,12 @@ void Gateway::Forget(ConnId conn) {
   clients_.erase(conn);
 }
 
-void Gateway::OnRelayUp(const Context& ctx, std::string_view problem, bool keeps_window) {
+void Gateway::OnRelayUp(const Context& ctx, std::string_view problem) {
   reaches_master_ = problem.empty();
-  if (reaches_master_ && keeps_window) {
+  if (reaches_master_) {
     link_ = Link(options_->link_window_bytes);
-    Send(relay_, {}, ctx.out);  // which tells the master so
+    return Send(relay_, {}, ctx.out);  // which starts the master's end of the window
   }
-  if (reaches_master_) return;
   while (!waiting_.empty()) {
     drop_log_.Note(ctx, clients_.at(*waiting_.begin()).origin.address, problem);
     Close(ctx, *waiting_.begin());

@@ -43,10 +43,9 @@ class Gateway {
   void ToClient(const Context& ctx, const Segment& segment);
 
   // The connection to the master. `problem`: why it cannot be used, cause and remedy; empty: it can.
-  // `keeps_window`: both replicas know the flow control of a link.
   bool IsRelay(ConnId conn) const { return conn && conn == relay_; }
   ReplicaId master() const { return master_; }
-  void OnRelayUp(const Context& ctx, std::string_view problem, bool keeps_window);
+  void OnRelayUp(const Context& ctx, std::string_view problem);
   void OnRelayDown(const Context& ctx);
 
   // Once at the end of a step.

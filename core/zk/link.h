@@ -13,7 +13,7 @@ namespace bramah::zk {
 
 class Link {
  public:
-  // `window`: bytes, the same at both ends. 0: no limit, because the master is this replica, or the peer keeps no window.
+  // `window`: bytes, the same at both ends. 0: no limit, because the master is this replica.
   explicit Link(uint64_t window = 0) : window_(window) {}
 
   // Returns how many of `wanted` bytes the stream has to send now, in one segment. If fewer, it waits for a turn.

@@ -15,7 +15,7 @@ constexpr Duration kStepEveryMax = 500 * kMillisecond;
 }  // namespace
 
 void Service::Receive(const Context& ctx, ConnId link, const Segment& segment) {
-  // A replica that keeps a window begins with a segment about the link.
+  // A relaying replica begins with a segment about the link.
   if (link && segment.stream == 0) links_.try_emplace(link, options_->link_window_bytes);
   if (const auto known = links_.find(link); known != links_.end()) known->second.Receive(segment, link, ctx.out);
   const std::pair key(link, segment.stream);
@@ -111,9 +111,8 @@ void Service::Settle(const Context& ctx, Outlet outlet) {
     Connection* const late = Find(handshakes_.front().second);
     if (late == nullptr || late->stage != Stage::kHandshake) continue;
     Drop(ctx, *late,
-         started_
-             ? "its handshake took more than 10 s; check the client and the load of the cell"
-             : "the cell is not open yet, or has a replica of an earlier release; see 'bramah status', and upgrade all replicas");
+         started_ ? "its handshake took more than 10 s; check the client and the load of the cell"
+                  : "the cell is not open yet; see 'bramah status'");
   }
   if (started_) {
     TellUntold(ctx);

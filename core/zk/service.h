@@ -186,7 +186,7 @@ class Service {
 
   IdMap<ConnectionId, Connection> connections_;
   absl::btree_map<std::pair<ConnId, uint64_t>, ConnectionId> streams_;
-  std::map<ConnId, Link> links_;  // of the relaying replicas that keep a window
+  std::map<ConnId, Link> links_;  // of the relaying replicas
   absl::btree_map<SessionId, ConnectionId> connection_of_;
   ConnectionId latest_connection_;
   uint64_t bytes_ = 0;

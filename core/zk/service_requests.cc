@@ -29,8 +29,7 @@ Position ProposeInParts(const Context& ctx, SessionId session, int32_t xid, std:
 
 WriteRules WriteRulesOf(const Replica& replica, const Options& options) {
   BRAMAH_CHECK(replica.store() != nullptr);
-  return {.ttl = options.allows_ttl && replica.has_extras(),
-          .sasl_acls = replica.has_extras(),
+  return {.ttl = options.allows_ttl,
           .tree = &replica.store()->tree(),
           .room = replica.RoomToGrow(/*for_lock=*/false),
           .lock_room = replica.RoomToGrow(/*for_lock=*/true)};
@@ -169,7 +168,7 @@ Position Service::Propose(const Context& ctx, SessionId session, std::string_vie
   BRAMAH_CHECK(started_ && ctx.replica.MayPropose());
   proposal.session = session;
   proposal.bytes = transaction.size();
-  if (transaction.size() <= options_->entry_bytes_max || !ctx.replica.has_extras()) {
+  if (transaction.size() <= options_->entry_bytes_max) {
     proposal.position = ctx.replica.Propose(session, proposal.request.xid, transaction);
   } else {
     proposal.position = ProposeInParts(ctx, session, proposal.request.xid, transaction, options_->entry_bytes_max / 8 + 1);

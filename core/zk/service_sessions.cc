@@ -20,16 +20,16 @@ struct Handshake {
   bool read_only_flag = false;
 };
 
-uint32_t GrantedTimeoutMs(int32_t asked_ms, const Options& options, bool extras) {
+uint32_t GrantedTimeoutMs(int32_t asked_ms, const Options& options) {
   const int64_t granted = std::clamp<int64_t>(asked_ms, options.timeout_min / kMillisecond, options.timeout_max / kMillisecond);
-  return static_cast<uint32_t>(extras ? granted : std::clamp<int64_t>(granted, kTimeoutMinMs, kTimeoutMaxMs));
+  return static_cast<uint32_t>(granted);
 }
 
-std::optional<Handshake> ReadHandshake(JuteReader in, const Options& options, bool extras) {
+std::optional<Handshake> ReadHandshake(JuteReader in, const Options& options) {
   Handshake handshake;
   in.Int();  // the version of the protocol, which ZooKeeper ignores too
   handshake.seen_zxid = in.Long();
-  handshake.timeout_ms = GrantedTimeoutMs(in.Int(), options, extras);
+  handshake.timeout_ms = GrantedTimeoutMs(in.Int(), options);
   handshake.session = SessionId(static_cast<uint64_t>(in.Long()));
   handshake.password = in.Text();
   handshake.read_only_flag = !in.rest().empty();
@@ -71,7 +71,7 @@ void Service::Start(const Context& ctx) {
 
 bool Service::TakeHandshake(const Context& ctx, Connection& connection, std::string_view frame) {
   BRAMAH_CHECK(connection.stage == Stage::kHandshake && !connection.session);
-  const std::optional<Handshake> handshake = ReadHandshake(JuteReader(frame), *options_, ctx.replica.has_extras());
+  const std::optional<Handshake> handshake = ReadHandshake(JuteReader(frame), *options_);
   if (!handshake.has_value()) {
     Drop(ctx, connection, "its first request is not a ZooKeeper handshake; check the client and the port");
     return true;
@@ -133,8 +133,7 @@ void Service::FinishHandshake(const Context& ctx, Connection& connection, Error 
   if (session == nullptr) return Close(connection);
   connection.stage = Stage::kOpen;
   connection.timeout = session->timeout_ms * kMillisecond;
-  const bool raised = options_->request_bytes_max > kRequestBytesDefault;
-  if (!raised || ctx.replica.has_extras()) connection.stream.SetRequestBytesMax(options_->request_bytes_max);
+  connection.stream.SetRequestBytesMax(options_->request_bytes_max);
 }
 
 void Service::Disconnect(SessionId session) {

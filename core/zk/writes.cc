@@ -58,11 +58,11 @@ void ReadCreateMode(OpCode op, JuteReader& in, bool allows_ttl, Operation& opera
 }
 
 // `auth` stands for all identities that the client has proven. False if there is none.
-bool AddOwnIdentities(std::string_view identities, uint8_t permissions, bool sasl_acls, std::vector<AclEntry>& entries) {
+bool AddOwnIdentities(std::string_view identities, uint8_t permissions, std::vector<AclEntry>& entries) {
   const size_t before = entries.size();
   for (const AclEntry& identity : DecodeIdentities(identities)) {
     const bool proven =
-        identity.scheme == Scheme::kDigest || identity.scheme == Scheme::kX509 || (identity.scheme == Scheme::kSasl && sasl_acls);
+        identity.scheme == Scheme::kDigest || identity.scheme == Scheme::kX509 || identity.scheme == Scheme::kSasl;
     if (proven) entries.push_back({identity.scheme, permissions, identity.id});
   }
   return entries.size() > before;
@@ -182,11 +182,11 @@ void WriteEncoder::ReadAcl(JuteReader& in, Operation& operation) {
     const std::string_view name = in.Text();
     const std::string_view id = in.Text();
     const std::optional<Scheme> scheme = SchemeNamed(name);
-    known = known && entries.size() < kAclEntriesMax && (scheme != Scheme::kSasl || rules_.sasl_acls);
+    known = known && entries.size() < kAclEntriesMax;
     if (known && scheme.has_value()) {
       entries.push_back({*scheme, permissions, id});
     } else {
-      known = known && name == "auth" && AddOwnIdentities(transaction_.identities, permissions, rules_.sasl_acls, entries);
+      known = known && name == "auth" && AddOwnIdentities(transaction_.identities, permissions, entries);
     }
   }
   std::optional<std::string> acl = known ? EncodeAcl(entries) : std::nullopt;

@@ -26,7 +26,6 @@ bool IsWrite(OpCode op);
 // What the cell and the master's settings allow a write.
 struct WriteRules {
   bool ttl = false;
-  bool sasl_acls = false;
   // Operations that would make `tree` grow by more bytes are refused. Ephemeral and empty znodes, as of locks, have `lock_room`.
   const Tree* tree = nullptr;  // null: there is no limit
   uint64_t room = 0;

@@ -158,18 +158,23 @@ class Candidate : public Holder {
   static constexpr char kState[] = "/ls/local/state";
   static constexpr char kGroup[] = "/ls/local/group";
 
-  void Stand() {
+  // The candidate will not hear of a loss that still waits in the executor, although the library keeps that lock's handle.
+  void LeaveCandidacy() {
     RelyFor(0);
-    leads_in_ = 0;
     lock_ = nullptr;
+    if (*lagging_ > 0) CountAbandonedLock();
+  }
+
+  void Stand() {
+    LeaveCandidacy();
+    leads_in_ = 0;
     candidacy_ = keeper_.Lead(kPrimary, program_.client(), [this](const Leadership& lock) { OnLeadership(lock); },
                               {.lock_delay = lock_delay_});
   }
 
   // A successor would hide that a follower has missed the release.
   void Withdraw(absl::Duration length) {
-    RelyFor(0);
-    lock_ = nullptr;
+    LeaveCandidacy();
     candidacy_.reset();
     host_.After(length + absl::Seconds(1), [this] {
       if (!candidacy_.has_value()) Stand();

@@ -220,6 +220,8 @@ void StartAndCancelCalls(Scene& scene, const std::string& file) {
   // This Acquire is given up by its timeout, after 1 microsecond to 16 ms.
   const absl::Duration timeout = absl::Microseconds(1 << scene.Draw(15));
   session.AcquireAsync(file, {.timeout = timeout});
+  // A change that was sent may take effect although it is cancelled. This one cannot, and the others wait behind it unsent.
+  CancelInScene(scene, session.RemoveIfAsync(file, 1'000));
   CancelInScene(scene, session.RemoveIfAsync(file, 2));
   CancelInScene(scene, session.WriteAsync(file, "cancelled"));
   CancelInScene(scene, LeadAsync(session, file, "cancelled"));

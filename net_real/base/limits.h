@@ -24,11 +24,11 @@ struct Limits {
   // clients together, of whom the one with most has to go. A replica may be behind by one large frame more.
   size_t unread = 8 << 20;
   size_t unread_in_all = 512 << 20;
-  // Instead of `unread`, on a connection that carries many clients: those of a proxy, or of release 0.3's ZooKeeper port.
+  // Instead of `unread`, on the connection of a proxy, which carries many clients.
   size_t unread_relayed = 1 << 30;
   // Until a machine that does not answer any more, not even to say that nobody is there, counts as gone.
   Duration vanished = 60 * kSecond;
-  // Without a byte from a client: it is gone, or hangs. Clients of every release say something every few seconds.
+  // Without a byte from a client: it is gone, or hangs. Clients say something every few seconds.
   Duration silence = 300 * kSecond;
   // From the first byte of a frame to the last.
   Duration unfinished = 30 * kSecond;

@@ -45,10 +45,7 @@ class StateReader : public ConnectionOwner {
       return Finish(Failure{kExitConfig, "mixed_cells", "the replica at " + endpoint_ + " is not a member of this cell",
                             "stop that replica or correct its address, and run the command again"});
     }
-    if ((hello.features() & v1::FEATURE_BACKUP) != 0) return Ask();
-    Finish(Failure{kExitConfig, "unsupported",
-                   "the replica at " + endpoint_ + " runs a release that does not support online backups",
-                   "upgrade the replicas first, or back up a stopped replica with --dir"});
+    Ask();
   }
 
   void OnMessage(ConnId, const Message& message) override {

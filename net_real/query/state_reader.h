@@ -20,7 +20,7 @@ namespace bramah::net_real {
 using TakePart = std::function<std::optional<Failure>(const v1::SnapshotChunk&)>;
 
 // Reads the state after entry `least` or a later one from the replica at `endpoint`. Blocks until everything was taken. Exit 69 if the
-// replica cannot be reached or says nothing for `patience`, 78 if it is of a release that does not know how.
+// replica cannot be reached or says nothing for `patience`.
 // `tls` says who reads; null: nothing is encrypted. With `cell`, a replica that is none of its members is refused with exit 78.
 std::optional<Failure> ReadState(const std::string& endpoint, uint64_t least, Duration patience, const TakePart& take,
                                  std::shared_ptr<TlsDirectory> tls = nullptr, const std::string& principal = "",

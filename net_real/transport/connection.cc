@@ -43,6 +43,10 @@ void LimitRetransmissions(int socket, Duration longest) {
   setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &milliseconds, sizeof(milliseconds));
 }
 
+bool IsOfReplica(const v1::Hello& hello) {
+  return (hello.role() == v1::Hello::PEER || hello.role() == v1::Hello::SERVER) && hello.proxy().empty();
+}
+
 }  // namespace
 
 Encryption EncryptionOf(std::shared_ptr<TlsDirectory> tls, Handshakes* handshakes) {
@@ -57,7 +61,7 @@ Connection::Connection(asio::io_context& io, ConnId id, ConnectionOwner* owner, 
 
 void Connection::Dial(std::string_view endpoint, const v1::Hello& hello) {
   EncodeFrame(MessageKind::kHello, hello, &filling_);
-  features_ = hello.features();
+  between_replicas_ = IsOfReplica(hello);
   dialled_by_replica_ = hello.role() == v1::Hello::PEER;
   limit_.expires_at(ToTimePoint(Now() + kHandshakeMax));
   limit_.async_wait([self = shared_from_this()](std::error_code error) {
@@ -88,7 +92,7 @@ void Connection::OnDialled(tcp::socket socket) {
 
 void Connection::Adopt(tcp::socket socket, const v1::Hello& hello, std::shared_ptr<void> place, Security security) {
   EncodeFrame(MessageKind::kHello, hello, &filling_);
-  features_ = hello.features();
+  between_replicas_ = IsOfReplica(hello);
   place_ = std::move(place);
   queue_ = &asio::use_service<ClientQueue>(io_);
   limit_.expires_at(ToTimePoint(Now() + kHandshakeMax));
@@ -178,11 +182,10 @@ void Connection::TakeHello(const v1::Hello& hello) {
   if (dialer_ != nullptr) dialer_->Greeted(hello);
   limit_.cancel();
   client_ = hello.role() == v1::Hello::CLIENT;
-  takes_farewell_ = (hello.features() & v1::FEATURE_FAREWELL) != 0;
   const bool replica = hello.role() == v1::Hello::PEER || hello.role() == v1::Hello::SERVER;
   if (replica) queue_ = nullptr;
   if (dialled_by_replica_) LimitRetransmissions(socket_.native_handle(), std::min(kHandshakeMax, share_->limits.vanished));
-  features_ &= hello.features();
+  between_replicas_ = between_replicas_ && IsOfReplica(hello);
   reader_.Trust(!replica ? Sender::kClient : TakesLargeFrames() ? Sender::kLargeReplica : Sender::kReplica);
   std::error_code error;
   const tcp::endpoint from = socket_.remote_endpoint(error);
@@ -211,8 +214,7 @@ void Connection::Queue(std::string_view frame) {
   CountUnread();
   if (unread() > kQueueBytesLow) was_full_ = true;
   const auto kind = static_cast<MessageKind>(frame.size() > kFrameHeaderBytes ? frame[kFrameHeaderBytes] : 0);
-  const bool windowed = (features_ & v1::FEATURE_ZOOKEEPER_EXTRAS) != 0;
-  if (kind == MessageKind::kRelay || (kind == MessageKind::kZkSegment && !windowed)) relays_ = true;
+  if (kind == MessageKind::kRelay) relays_ = true;
   const size_t most = relays_ ? share_->limits.unread_relayed : share_->limits.unread;
   if (unread() <= most + (TakesLargeFrames() ? kLargeFrameLengthMax : 0)) return;
   overflowed_ = true;
@@ -282,7 +284,7 @@ v1::Farewell Refusal(v1::Code code, const std::string& reason) {
 
 void Connection::Close(const v1::Farewell& why) {
   if (owner_ != nullptr) filling_.clear();
-  if (owner_ != nullptr && takes_farewell_) EncodeFrame(MessageKind::kFarewell, why, &filling_);
+  if (owner_ != nullptr && up_) EncodeFrame(MessageKind::kFarewell, why, &filling_);
   Close();
 }
 

@@ -106,7 +106,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   // The owner hears nothing more. What is queued goes out, and the peer has a moment to read it.
   void Close();
-  // Ends with the reason, should the peer take one, instead of what it was not sent yet.
+  // Ends with the reason, if the peer has said Hello, instead of what it was not sent yet.
   void Close(const v1::Farewell& why);
 
  private:
@@ -122,7 +122,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // False if nothing more is to be read.
   bool TakeMessage(const Message& message);
   void TakeHello(const v1::Hello& hello);
-  bool TakesLargeFrames() const { return up_ && (features_ & v1::FEATURE_LARGE_FRAMES) != 0; }
+  bool TakesLargeFrames() const { return up_ && between_replicas_; }
   void OnWritten();
   // Ends it from this side; `reason`, if there is one, is told to the peer: cause, "; " and what to do.
   void Fail(CloseReason why, const std::string& reason = {});
@@ -142,12 +142,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::shared_ptr<void> place_;
   ClientQueue* queue_ = nullptr;  // where its input waits; null if it was dialled, or its peer is a replica
   BootTimer limit_;  // of the time until Hello, later of the time to leave
-  uint64_t features_ = 0;  // what this side can do; after the peer's Hello what both can
-  bool up_ = false;        // it has come
+  bool between_replicas_ = false;  // until the peer's Hello: this side is one
+  bool up_ = false;                // that Hello has come
   bool client_ = false;
   bool dialled_by_replica_ = false;
   uint32_t member_ = 0;  // the replica that the peer says to be; 0: none, or it has said nothing yet
-  bool takes_farewell_ = false;
   std::unique_ptr<TlsFilter> filter_;  // null: not encrypted
   std::optional<TlsIdentity> peer_;
   FrameReader reader_;

@@ -32,7 +32,6 @@ v1::Hello HelloOf(v1::Hello::Role role) {
   v1::Hello hello;
   hello.set_version(1);
   hello.set_role(role);
-  hello.set_features(v1::FEATURE_FAREWELL);
   return hello;
 }
 

@@ -149,11 +149,6 @@ void Copier::FindCopies(const Job& job, const std::shared_ptr<Listing>& wanted, 
 }
 
 void Copier::Compare(const Job& job, const Listing& wanted, const Listing& present) {
-  const auto is_plain = [](const DetailedEntry& entry) { return entry.read_acl.empty(); };
-  if (std::any_of(wanted.begin(), wanted.end(), is_plain) || std::any_of(present.begin(), present.end(), is_plain)) {
-    return Fail(
-        StatusWith(absl::StatusCode::kUnimplemented, "unsupported", "a master does not report checksums", "upgrade both cells"));
-  }
   if (!directories_.contains(job.directory)) return Finish(job);
   directories_.at(job.directory).denied = absl::OkStatus();
   uint64_t& left_out = directories_.at(job.directory).left_out = 0;

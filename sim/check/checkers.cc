@@ -135,7 +135,6 @@ struct Checkers::State {
 
   uint32_t incarnation = 1;
   std::set<uint32_t> forks;  // incarnations that were forked when a restore replaced them
-  uint64_t features = 0;     // of the newest state
   uint64_t steps = 0;
   std::vector<std::pair<replica::Role, bool>> roles;  // role and readiness after the last step, for paranoid mode
   std::vector<SessionId> session_of;                  // of a client, by its last step
@@ -223,10 +222,9 @@ void Checkers::BeforeEntry(const AppliedEntry& entry, const cell::Cell& cell) {
 
 void Checkers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
   IncarnationCheckers& present = *state_->present;
-  state_->features = cell.features();
   for (const CoreEvent& change : entry.changes) {
     present.fifo.Applied(entry.at, change);
-    present.delays.Applied(change, (cell.features() & v1::FEATURE_LOCKS) != 0 ? entry.command.trusted_ns() : 0);
+    present.delays.Applied(change, entry.command.trusted_ns());
     state_->certainties.Applied(change);
     present.handle_states.Applied(change);
     present.acls.AfterChange(entry.at, change, cell);
@@ -279,11 +277,7 @@ void Checkers::AfterClientStep(Time at, uint32_t client, const client::ClientVie
   if (IsOfReplacedFork(view.session)) return s.reporter.NotJudged("session.lease_order", kOfReplacedFork);
   s.beliefs.AfterStep(at, client, view);
   s.caches.AfterStep(at, client, view);
-  if ((s.features & v1::FEATURE_LOCKS) != 0) {
-    s.certainties.AfterStep(at, client, view);
-  } else if (view.held != nullptr && !view.held->empty()) {
-    s.reporter.NotJudged("lock.certainty", "a replica of an earlier release may remove a lock that is held");
-  }
+  s.certainties.AfterStep(at, client, view);
   s.proxies.AfterClientStep(effects);
   s.events.AfterStep(at, client, effects.events());
   for (const CoreEvent& event : effects.events()) {

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/api/path.h"
+#include "sim/base/releases.h"
 #include "sim/base/stream.h"
 #include "sim/plan/plan.h"
 #include "sim/zk/request.h"
@@ -115,8 +116,9 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   for (uint32_t number = 1; number <= plan.operators() - (has_superuser ? 1 : 0) && self.value() <= founders; ++number) {
     config.operators.push_back(absl::StrCat("c", number));
   }
+  config.features = kSimulatedFeatures;
   for (const v1::Release& release : plan.release()) {
-    if (release.process() == EndpointOf(self.value())) config.features = release.features();
+    if (release.process() == EndpointOf(self.value())) config.features = kBaseline;
   }
   config.founding.with_all = plan.pods();
   if (plan.pods() && self.value() < plan.replicas()) {
@@ -167,7 +169,6 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   SetIf(config.zookeeper.connection_bytes_max, knobs.zk_memory_bytes());
   SetIf(config.zookeeper.all_bytes_max, uint64_t{2} * knobs.zk_memory_bytes());
   SetIf(config.zookeeper.all_bytes_max, knobs.zk_all_memory_bytes());
-  SetIf(config.frame_bytes_max, knobs.frame_bytes_max());
   config.storage.segment_bytes = 1 << 20;
   config.storage.durability = DurabilityOf(knobs);
   SetIf(config.storage.segment_bytes, knobs.segment_bytes());

@@ -22,18 +22,15 @@ namespace bramah::sim {
 
 class ServerNode : public Node {
  public:
-  explicit ServerNode(const replica::ServerConfig* config) : features_(config->features), server_(config) {}
+  explicit ServerNode(const replica::ServerConfig* config) : server_(config) {}
   void Step(Time now, const Input& input, Effects& out) override { server_.Step(now, input, out); }
   void StepFollowed(Time now, const Input& input, Effects& out) override { server_.Step(now, input, out, true); }
   bool healthy() const override { return view().cell_id != 0 && view().standing == v1::STANDING_MEMBER; }
   const replica::ServerView& view() const { return server_.view(); }
   const replica::ServerView* server_view() const override { return &server_.view(); }
   const replica::Server& server() const { return server_; }
-  // What its release supports.
-  uint64_t features() const { return features_; }
 
  private:
-  uint64_t features_;
   replica::Server server_;
 };
 

@@ -7,6 +7,7 @@
 
 #include "core/base/check.h"
 #include "core/storage/inspection.h"
+#include "sim/base/releases.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
 #include "sim/run/checks/operator_checkers.h"
@@ -87,7 +88,7 @@ void Operator::Act(const v1::Fault& fault, ProcessId replica) {
 
 void Operator::Upgrade(ProcessId replica, Duration down_for) {
   world_.Restart(replica, down_for);
-  nodes_.ConfigOf(replica).features = ~uint64_t{0};
+  nodes_.ConfigOf(replica).features = kSimulatedFeatures;
 }
 
 void Operator::Readdress(ProcessId replica, Duration down_for) {
@@ -170,7 +171,7 @@ void Operator::Finish() {
   pods_.End();
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
     if (world_.GoneForGood(replica)) continue;
-    if (nodes_.ConfigOf(replica).features != ~uint64_t{0}) Upgrade(replica, 0);
+    if (nodes_.ConfigOf(replica).features != kSimulatedFeatures) Upgrade(replica, 0);
     if (moved_) {
       CompleteListOfMembers(replica);
       Readdress(replica, 0);

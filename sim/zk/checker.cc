@@ -6,27 +6,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
-#include "core/zk/store/acl.h"
 #include "sim/plan/plan.h"
 
 namespace bramah::sim {
 namespace {
 
 std::string EntryText(Position zxid) { return absl::StrCat("entry ", zxid.value() & 0xffff'ffff'ffffU); }
-
-bool HasTtlOrSaslAcl(const zk::Transaction& transaction) {
-  return std::ranges::any_of(transaction.operations, [](const zk::Operation& operation) {
-    const auto is_sasl = [](const zk::AclEntry& entry) { return entry.scheme == zk::Scheme::kSasl; };
-    return operation.ttl_ms != 0 || std::ranges::any_of(zk::DecodeAcl(operation.acl), is_sasl);
-  });
-}
-
-// Whether release 0.3 would apply it differently.
-bool IsBeyondRelease03(const zk::Transaction& transaction) {
-  const bool timed = transaction.kind == zk::Transaction::kOpen || transaction.kind == zk::Transaction::kResume;
-  return transaction.kind == zk::Transaction::kPart || HasTtlOrSaslAcl(transaction) ||
-         (timed && (transaction.timeout_ms < 4'000 || transaction.timeout_ms > 40'000));
-}
 
 }  // namespace
 
@@ -56,19 +41,15 @@ void ZkChecker::Restored(const zk::Store* from) {
   models_.push_back(from == nullptr ? ZkModel() : ZkModel(from->tree()));
   connections_before_restore_ = connections_;
   restored_at_ = context_.now();
-  extras_ = false;
 }
 
-void ZkChecker::Applied(Position zxid, const v1::Command& command, bool extras) {
-  extras_ = extras;
+void ZkChecker::Applied(Position zxid, const v1::Command& command) {
   const SessionId id(command.session());
   const auto session = sessions_.find(id);
   if (command.kind() == v1::CLOSE_SESSION && session != sessions_.end() && !session->second.evicted_at)
     session->second.evicted_at = zxid;
   zk::Transaction transaction;
   if (command.kind() != v1::ZOOKEEPER || !zk::Decode(command.contents(), transaction)) return;
-  if (!extras && IsBeyondRelease03(transaction))
-    reporter_->Report("operator.features", context_.now(), EntryText(zxid) + " needs a feature that the cell lacks");
   if (transaction.kind == zk::Transaction::kPart) {
     if ((transaction.place & zk::Transaction::kFirstPart) != 0) parts_.clear();
     parts_ += transaction.part;
@@ -124,11 +105,8 @@ void ZkChecker::ApplyWrite(Position zxid, SessionId id, int32_t xid, const zk::T
   session.latest_write = xid;
   if (sent.request.op == zk::OpCode::kCloseSession) return EndSession(zxid, id);
   if (transaction.date_ms < DateAt(sent.at)) report(" dated before it was sent");
-  // Around the upgrade, the master may or may not have applied the feature when it read the request.
-  const bool extras = sent.extras || HasTtlOrSaslAcl(transaction);
-  ZkModel::Writer writer{zxid, id, sent.caller, transaction.date_ms, context_.ephemerals_max, extras};
-  writer.ttls = context_.ttls &&
-                (extras || std::ranges::count(transaction.operations, zk::Error::kUnimplemented, &zk::Operation::refusal) == 0);
+  ZkModel::Writer writer{zxid, id, sent.caller, transaction.date_ms, context_.ephemerals_max};
+  writer.ttls = context_.ttls;
   const auto refused = std::ranges::find(transaction.operations, zk::Error::kSystemError, &zk::Operation::refusal);
   const bool may_grow = refused != transaction.operations.end() && refused->kind != zk::Operation::kDelete;
   if (may_grow && context_.may_be_full)
@@ -224,7 +202,7 @@ void ZkChecker::Connected(uint32_t number, SessionId given) {
 int32_t ZkChecker::Sending(uint32_t number, const ZkRequest& request) {
   Client& client = clients_[number];
   if (client.unanswered.empty() && client.watches.Bytes() > context_.watch_bytes_max) client.rejected = true;
-  sent_.push_back({number, request, client.connection, client.caller, client.latest_write, shown_, extras_, client.rejected,
+  sent_.push_back({number, request, client.connection, client.caller, client.latest_write, shown_, client.rejected,
                    context_.now()});
   const auto xid = static_cast<int32_t>(sent_.size());
   client.unanswered.push_back(xid);

@@ -51,8 +51,7 @@ class ZkChecker {
 
   // ---- the cell
   // A ZOOKEEPER or CLOSE_SESSION entry, the first time that any replica applies it.
-  // `extras`: the cell has FEATURE_ZOOKEEPER_EXTRAS.
-  void Applied(Position zxid, const v1::Command& command, bool extras = true);
+  void Applied(Position zxid, const v1::Command& command);
   // A master that has applied the entry `zxid` begins to serve.
   void MasterServes(Position zxid) { masters_.emplace(zxid, context_.now()); }
   // The state after the latest of these.
@@ -88,7 +87,6 @@ class ZkChecker {
     ZkCaller caller;
     int32_t write_before = 0;  // the xid of the previous write on its connection; 0: none
     Position shown;            // to any client, when it was sent
-    bool extras = false;       // the cell was known to have them by then
     bool rejected = false;     // its connection had to end before it
     Time at = 0;
     Position applied = {};     // a write
@@ -141,7 +139,6 @@ class ZkChecker {
   uint64_t connections_before_restore_ = 0;
   Time restored_at_ = kNever;
   std::string parts_;    // of a transaction whose last part has not been applied
-  bool extras_ = false;  // of the current cell
   Position shown_;       // the newest state that a response has shown
   std::map<Position, std::pair<Time, uint32_t>> first_shown_;  // each value of that: when, and to which client
 };

@@ -119,16 +119,6 @@ TEST_F(ZkCheckerTest, ALateFrameExcusesOnlyTheTrustInIt) {
   EXPECT_EQ(Reported(), "zk.session");
 }
 
-TEST_F(ZkCheckerTest, ReportsAnExtraWithoutItsFeature) {
-  v1::Command command;
-  command.set_kind(v1::ZOOKEEPER);
-  command.set_contents(zk::Encoded({.kind = zk::Transaction::kResume, .timeout_ms = 1'000}));
-  checker_.Applied(Position(8), command, /*extras=*/true);
-  EXPECT_EQ(Reported(), "");
-  checker_.Applied(Position(9), command, /*extras=*/false);
-  EXPECT_EQ(Reported(), "operator.features");
-}
-
 TEST_F(ZkCheckerTest, ReportsADateInTheFuture) {
   Apply({.kind = zk::Transaction::kReap, .date_ms = INT64_MAX}, 0, 0);
   EXPECT_EQ(Reported(), "zk.linearizable");

@@ -43,15 +43,14 @@ void WriteModelPart(OpCode op, bool done, int32_t error, zk::JuteWriter& out) {
 }
 
 // The scheme `auth` stands for the identities that the caller has proven. Returns nothing if the ACL is invalid.
-std::optional<ZkAcl> ResolvedAcl(const ZkAcl& asked, const ZkCaller& caller, bool extras) {
-  const auto is_barred = [extras](const ZkAclEntry& entry) { return entry.scheme == "sasl" && !extras; };
+std::optional<ZkAcl> ResolvedAcl(const ZkAcl& asked, const ZkCaller& caller) {
   ZkAcl acl;
   for (const ZkAclEntry& entry : asked) {
-    if (is_barred(entry) || std::ranges::count(kZkInvalidIds, entry.scheme + ":" + entry.id) > 0) return std::nullopt;
+    if (std::ranges::count(kZkInvalidIds, entry.scheme + ":" + entry.id) > 0) return std::nullopt;
     ZkAcl meant = {entry};
     if (entry.scheme == "auth") {
       meant = caller.Identities();
-      std::erase_if(meant, [&](const ZkAclEntry& own) { return own.scheme == "ip" || own.scheme == "super" || is_barred(own); });
+      std::erase_if(meant, [](const ZkAclEntry& own) { return own.scheme == "ip" || own.scheme == "super"; });
     }
     if (meant.empty()) return std::nullopt;
     for (ZkAclEntry& each : meant) {
@@ -186,7 +185,7 @@ Error ZkModel::Do(const Writer& writer, const ZkRequest& request, zk::JuteWriter
   const bool deletable =
       ModelHasParent(request.path) && std::count(std::begin(kModelPermanent), std::end(kModelPermanent), request.path) == 0;
   if (request.op == OpCode::kDelete ? !deletable : !IsWritableZkPath(request.path)) return Error::kBadArguments;
-  const std::optional<ZkAcl> acl = ResolvedAcl(request.acl, writer.caller, writer.extras);
+  const std::optional<ZkAcl> acl = ResolvedAcl(request.acl, writer.caller);
   if (!acl.has_value()) return Error::kInvalidAcl;
   const std::string ruler = request.op == OpCode::kDelete ? ModelParent(request.path) : request.path;
   if (!nodes_.contains(ruler)) return Error::kNoNode;
@@ -224,7 +223,7 @@ Error ZkModel::Create(const Writer& writer, const ZkRequest& request, zk::JuteWr
   if (timed && !writer.ttls) return Error::kUnimplemented;
   if (mode < 0 || mode > 6 || timed != (request.op == OpCode::kCreateTtl)) return Error::kBadArguments;
   if (!ModelHasParent(request.path) || (timed && (request.ttl_ms <= 0 || request.ttl_ms >> 40 != 0))) return Error::kBadArguments;
-  const std::optional<ZkAcl> acl = ResolvedAcl(request.acl, writer.caller, writer.extras);
+  const std::optional<ZkAcl> acl = ResolvedAcl(request.acl, writer.caller);
   if (!acl.has_value()) return Error::kInvalidAcl;
   const std::string above = ModelParent(request.path);
   if (!nodes_.contains(above)) return Error::kNoNode;

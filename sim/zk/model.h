@@ -66,7 +66,6 @@ class ZkModel {
     ZkCaller caller;
     int64_t date_ms = 0;
     int64_t ephemerals_max = 0;  // of its session
-    bool extras = true;          // `sasl` ACLs are allowed
     bool ttls = true;            // likewise
     size_t full_at = SIZE_MAX;   // this operation would make the state outgrow the master's volume
   };

@@ -14,8 +14,8 @@ SHARED_UNITS = {
     "lab_commands": _below("lab/", "campaign commands compare service") + _below("ui/", "pages terminal"),
     "lab_programs": ["//lab/programs", "//services/mirror"] + (["//services/dns"] if HAS_LDNS else []),
     # The installed client library has this object file, so it must hold nothing of the server.
-    "net_real_client": _below("net_real", ":client :forwarding /base /tls /transport"),
-    "net_real_server": _below("net_real", ":files :proxy :server /disk /metrics /policy /query /sasl /zk_client /zookeeper"),
+    "net_real_client": _below("net_real", ":client /base /tls /transport"),
+    "net_real_server": _below("net_real", ":proxy :server /disk /metrics /policy /query /sasl /zk_client /zookeeper"),
     "sim_tools": _below("sim/", "diff inject jepsen record shrink"),
     # Only tests may use a group whose name ends in _testing.
     "core_testing": _below("core/", "cell/testing raft/testing"),

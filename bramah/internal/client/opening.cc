@@ -58,7 +58,7 @@ absl::StatusOr<net_real::ClientOptions> ClientOptionsOf(const Options& options) 
 
 absl::Status LeaseUnsupported() {
   return StatusWith(absl::StatusCode::kUnimplemented, "unsupported", "the cell does not support custom lease lengths yet",
-                    "upgrade all replicas and let each run once, or leave the lease unset");
+                    "upgrade the replicas, or leave the lease unset");
 }
 
 }  // namespace

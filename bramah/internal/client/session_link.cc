@@ -19,8 +19,6 @@ constexpr Duration kGoodbyeMin = 100 * kMillisecond;
 constexpr size_t kInBackgroundMax = 128;
 constexpr size_t kClosingMax = 128;  // the core accepts any number, but the master does not
 constexpr Duration kCrowdedPause = 20 * kMillisecond;
-// After so long a cell that did not know reads by path may have been upgraded.
-constexpr Duration kUpgradeLook = 10 * kSecond;
 
 bool CountsAsChange(v1::CommandKind kind) { return RoadOf(kind) != Road::kRead; }
 
@@ -89,8 +87,6 @@ Deadline SessionLink::UntilGone() const {
   if (end_ == kNever || end_ < now - kGoodbye) return {now + kGoodbye};
   return {std::clamp(end_, now + kGoodbyeMin, now + kGoodbye)};
 }
-
-void SessionLink::AvoidReadsByPath() { reads_by_path_from_ = loop_->Now() + kUpgradeLook; }
 
 void SessionLink::UnansweredCall::Answer(const OutcomeView& result) const {
   const bool as_it_is = raw || !result.ok() || result->code() == v1::OK;
@@ -175,7 +171,6 @@ void SessionLink::Start(const v1::Command& command, UnansweredCall&& question) {
 void SessionLink::OnOutcome(uint64_t number, v1::CommandKind kind, const v1::Outcome& outcome) {
   if (CountsAsChange(kind)) --changes_;
   Publish();
-  if (outcome.code() == v1::OK && !Serves(kind)) features_ |= RowOf(kind).feature;
   const auto at = !asked_.empty() && asked_.begin()->first == number ? asked_.begin() : asked_.find(number);
   if (at == asked_.end()) {  // its time is over
     if (kind == v1::OPEN && outcome.code() == v1::OK) Tell(CommandOf(v1::CLOSE, outcome.handle()));
@@ -188,8 +183,6 @@ void SessionLink::OnOutcome(uint64_t number, v1::CommandKind kind, const v1::Out
   if (said) return Answer(at, outcome);
   Answer(at, Meaning(at->second, outcome.code()));
 }
-
-bool SessionLink::Serves(v1::CommandKind kind) const { return (RowOf(kind).feature & ~features_) == 0; }
 
 // A question that finds the session's calls used up by the program goes back to the head of the line.
 void SessionLink::StartPostponed() {

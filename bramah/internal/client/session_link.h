@@ -85,12 +85,6 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   bool abandoned() const;
   // Only on the library's thread: why nobody answers.
   absl::Status Silence() const;
-  // Whether the cell is worth asking for a read by path; it is not for a while after it has not known one. But only such a read
-  // waits for the session's earlier changes [D-84], which the Open that replaces it could overtake.
-  bool reads_by_path() const { return reads_by_path_from_ == INT64_MIN || changes_ > 0 || loop_->Now() >= reads_by_path_from_; }
-  void AvoidReadsByPath();
-  // Whether the cell is known to have the feature that such commands need. A cell never loses a feature [D-66].
-  bool Serves(v1::CommandKind kind) const;
 
   // Of the calls by path.
   CallOrder& order() { return order_; }
@@ -245,9 +239,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   const std::string wanted_cell_id_;
   const std::shared_ptr<v1::CellRecord> record_;  // of the process
   CallOrder order_;
-  std::atomic<Time> reads_by_path_from_ = INT64_MIN;
   std::atomic<Time> rereading_since_ = kNever;
-  std::atomic<uint64_t> features_ = 0;  // bits of v1::Feature that a successful command has needed
   std::atomic<size_t> changes_ = 0;     // unanswered commands other than reads
   std::atomic<size_t> certainties_ = 0;  // So many calls of AfterCertainty wait.
   std::atomic<uint64_t> closed_by_ = 0;  // The number of the latest question that closes the session, or 0.

@@ -46,19 +46,16 @@ void Calls::OnPage(const Context& context, PendingMap::iterator at, const v1::Ou
     at = AskAnother(at);
     return Transmit(context, at->first, at->second);
   }
-  if (progress == Listing::Progress::kStuck) return CompleteTooLarge(context, at);
+  if (progress == Listing::Progress::kStuck) {
+    v1::Outcome too_large;
+    too_large.set_code(v1::TOO_LARGE);
+    return Complete(context, at, too_large);
+  }
   if (pending.listing->of_one_moment()) Keep(context, pending, pending.listing->names(), fresh);
   Complete(context, at, pending.listing->names());
 }
 
-void Calls::CompleteTooLarge(const Context& context, PendingMap::iterator at) {
-  v1::Outcome outcome;
-  outcome.set_code(v1::TOO_LARGE);
-  Complete(context, at, outcome);
-}
-
 Calls::PendingMap::iterator Calls::AskAnother(PendingMap::iterator at) {
-  at->second.broken_streams = 0;
   ++last_id_;
   Handle* const handle = handles_.Find(HandleId(at->second.command.handle()));
   if (handle != nullptr && handle->issued == at->first) handle->issued = last_id_;

@@ -44,7 +44,6 @@ class CallTable {
     std::string left;                // CLOSE, POISON: the path of the handle
     std::vector<HandleId> delayed;   // CLOSE, POISON: other handles of the Batches that it gave up, which wait for it
     std::optional<Listing> listing;  // READ_DIR: the names so far, once there was an answer
-    int broken_streams = 0;          // READ_DIR: so many broke while it waited for an answer
 
     // While the call is in a table, only the table changes these.
     uint64_t first_id = 0;  // before any Renumber

@@ -476,16 +476,6 @@ void Calls::Retry(const Context& context) {
   }
 }
 
-void Calls::OnBroken(const Context& context) {
-  for (auto at = calls_.begin(); at != calls_.end();) {
-    const uint64_t id = at->first;
-    Pending& pending = at->second;
-    const bool listed = ActOf(pending.command.kind()) == v1::READ_DIR && pending.stage == Stage::kIssued && pending.sent;
-    if (listed && ++pending.broken_streams >= kBrokenStreamsMax) CompleteTooLarge(context, at);
-    at = calls_.upper_bound(id);
-  }
-}
-
 // ------------------------------------------------------------------------------------------------------------------ session
 
 void Calls::Pause(const Context& context) {

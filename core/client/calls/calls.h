@@ -100,8 +100,6 @@ class Calls {
   void AdvanceReads(const Context& context) {
     if (reads_wait_) Advance(context, HandleId());
   }
-  // The stream on which everything was sent broke.
-  void OnBroken(const Context& context);
   // Nothing kept may be believed any more.
   void FlushCache(const Context& context);
   // The session became uncertain.
@@ -195,7 +193,6 @@ class Calls {
   void Complete(const Context& context, PendingMap::iterator at, const v1::Outcome& outcome);
   // The answer OK to a READ_DIR, which may be a page of it.
   void OnPage(const Context& context, PendingMap::iterator at, const v1::Outcome& page, const Freshness& fresh);
-  void CompleteTooLarge(const Context& context, PendingMap::iterator at);
   // Another question of the same call. What is answered to the earlier one is ignored from now on.
   PendingMap::iterator AskAnother(PendingMap::iterator at);
   void Settle(const Context& context, const Pending& pending, const v1::Outcome& outcome);

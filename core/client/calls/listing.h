@@ -3,8 +3,6 @@
 // Every page is asked for with the last name known (Command.after). If a child was made, removed or written since the page before,
 // the listing starts over, a few times at most; a directory that never rests is then listed as it was met. Names that were there
 // all the time are in it, each once; of those that came or went meanwhile some may be and some not.
-//
-// Masters of older releases know no pages and answer with all names: those that are known already are dropped.
 #ifndef BRAMAH_CORE_CLIENT_CALLS_LISTING_H_
 #define BRAMAH_CORE_CLIENT_CALLS_LISTING_H_
 
@@ -19,9 +17,6 @@ namespace bramah::client {
 inline constexpr uint32_t kPageBytes = 1 << 20;
 // How often a listing starts over.
 inline constexpr int kListingRestartsMax = 3;
-// A question that was under way while so many streams broke, one after the other, is what breaks them: its answer is larger than
-// a message may be, and the master knows no pages.
-inline constexpr int kBrokenStreamsMax = 6;
 
 class Listing {
  public:

@@ -42,7 +42,7 @@ TEST(Listing, PutsPagesTogether) {
   EXPECT_TRUE(listing.of_one_moment());
 }
 
-TEST(Listing, AMasterWithoutPagesRepeatsNamesAndNoneIsDoubled) {
+TEST(Listing, ANameThatAPageRepeatsIsNotDoubled) {
   Listing listing;
   v1::Command question;
   listing.Take(Page({"a", "b"}, true), question);
@@ -150,37 +150,6 @@ TEST(Listing, WhatWasNeverOfOneMomentIsNotKept) {
   EXPECT_FALSE(h.Answered(h.Call(v1::READ_DIR, directory)));
 }
 
-// A master of an older release whose answer is larger than a message may be.
-TEST(Listing, AnAnswerThatBreaksEveryStreamEndsAsAnError) {
-  Harness h;
-  h.OpenSession();
-  const HandleId directory = h.OpenHandle("/d");
-  const CallId list = h.Call(v1::READ_DIR, directory);
-  const CallId other = h.Open("/f");
-  const Time asked = h.now;
-  for (int stream = 0; stream < kBrokenStreamsMax; ++stream) {
-    EXPECT_FALSE(h.Answered(list));
-    h.Step(ConnDown{h.conn(), CloseReason::kMalformed});
-    h.AwaitDial();
-    h.Accept();
-  }
-  EXPECT_EQ(h.CodeOf(list), v1::TOO_LARGE);
-  EXPECT_FALSE(h.Answered(other));
-  EXPECT_LT(h.now - asked, 10 * kSecond);
-}
-
-TEST(Listing, ABadNetworkIsNoReasonToGiveUp) {
-  Harness h;
-  h.OpenSession();
-  const CallId list = h.Call(v1::READ_DIR, h.OpenHandle("/d"));
-  for (int stream = 0; stream < 3 * kBrokenStreamsMax; ++stream) {
-    h.Step(ConnDown{h.conn(), CloseReason::kPeerClosed});
-    h.AwaitDial();
-    h.Accept();
-  }
-  EXPECT_FALSE(h.Answered(list));
-}
-
 v1::Command StaleListing() {
   v1::Command read;
   read.set_kind(v1::READ_DIR);
@@ -212,22 +181,6 @@ TEST(Listing, StaleReadsHavePagesToo) {
   AnswerStale(h, second, Page({"b"}, false), 41);
   EXPECT_EQ(NamesOf(h.answers[list]), (Names{"a", "b"}));
   EXPECT_EQ(h.answers[list].applied_index(), 41u);
-}
-
-TEST(Listing, AStaleAnswerThatBreaksEveryStreamEndsAsAnError) {
-  Harness h;
-  const CallId list = h.Call(StaleListing());
-  h.Accept();
-  for (int stream = 0; stream < kBrokenStreamsMax && !h.Answered(list); ++stream) {
-    h.Step(ConnDown{h.conn(), CloseReason::kMalformed});
-    if (h.Answered(list)) break;
-    h.AwaitDial();
-    h.Accept();
-  }
-  EXPECT_EQ(h.CodeOf(list), v1::TOO_LARGE);
-  const size_t dials = h.dials.size();
-  h.Run(100 * kSecond);
-  EXPECT_EQ(h.dials.size(), dials);
 }
 
 }  // namespace

@@ -75,7 +75,6 @@ void StaleReads::OnPage(ConnId conn, Reads::iterator at, const v1::Outcome& page
   if (progress == Listing::Progress::kStuck) return Refuse(at, v1::TOO_LARGE, out);
   auto node = reads_.extract(at);
   node.key() = ++last_id_;  // what is answered to the earlier question is ignored from now on
-  node.mapped().broken_streams = 0;
   Send(last_id_, node.mapped(), conn, out);
   reads_.insert(std::move(node));
 }
@@ -91,15 +90,6 @@ void StaleReads::Answer(Reads::iterator at, const v1::Outcome& answer, Effects& 
 void StaleReads::Refuse(Reads::iterator at, v1::Code code, Effects& out) {
   out.Reply(at->second.call).set_code(code);
   reads_.erase(at);
-}
-
-void StaleReads::OnBroken(Effects& out) {
-  for (auto at = reads_.begin(); at != reads_.end();) {
-    const auto next = std::next(at);
-    const bool lists = at->second.command.kind() == v1::READ_DIR;
-    if (lists && ++at->second.broken_streams >= kBrokenStreamsMax) Refuse(at, v1::TOO_LARGE, out);
-    at = next;
-  }
 }
 
 void StaleReads::Saw(uint64_t applied_index) { seen_ = std::max(seen_, applied_index); }

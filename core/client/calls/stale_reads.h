@@ -32,8 +32,6 @@ class StaleReads {
   void Retry(Time now, ConnId conn, Effects& out);
   // `conn`: where it came from. False: this replica cannot answer, another may. REQUIRES: IsId(reply.id()).
   bool OnReply(ConnId conn, const v1::Reply& reply, Effects& out);
-  // The stream on which everything was sent broke.
-  void OnBroken(Effects& out);
   // Some answer showed the state after this entry.
   void Saw(uint64_t applied_index);
   // Whom is asked from now on. What was seen of another cell says nothing about this one.
@@ -53,7 +51,6 @@ class StaleReads {
     CallId call;
     v1::Command command;
     Listing listing;         // READ_DIR: the names so far
-    int broken_streams = 0;  // READ_DIR: so many broke while it waited for an answer
   };
   using Reads = std::map<uint64_t, Read>;  // by id
   void Send(uint64_t id, const Read& read, ConnId conn, Effects& out) const;

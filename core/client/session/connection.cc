@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/api/features.h"
 #include "core/api/path.h"
 #include "core/base/check.h"
 #include "core/client/session/cell_record.h"
@@ -65,6 +66,11 @@ void Connection::SetPingPeriod(Duration period) {
 void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
   if (survey_.OnUp(up, record_, out) || phase_ != Phase::kDialling || up.conn != conn_) return;
   if (!IsServer(up)) return Abandon(now, CloseReason::kForeign, out);
+  // Such a master may take a call for another one: it would ignore the comparison of a DELETE_AT, for example.
+  if (up.peer->proxy().empty() && !HasBaseline(up.peer->features())) {
+    Note(v1::UNSUPPORTED, kBeforeBaseline);
+    return Abandon(now, CloseReason::kForeign, out);
+  }
   if (Rejects(now, CellOf(*up.peer), out)) return;
   const CellIdentity peer{up.peer->cell(), up.peer->cell_id()};
   survey_.Hear(locator_.endpoint(), peer);
@@ -121,7 +127,8 @@ bool Connection::IsForeign(const CellIdentity& peer) const {
   return !known.name.empty() && known.Contradicts(peer);
 }
 
-// The list may know more than a peer of an older release. But it may also show the cell that the peer was restored from.
+// The list may know more than a peer that has not learned the id yet. But it may also show the cell that the peer was restored
+// from.
 void Connection::PinCell() {
   if (!pinned_) cell_ = peer_cell_.id != 0 ? peer_cell_ : survey_.cell();
   if (cell_.name.empty() || cell_.id == 0) cell_ = peer_cell_;

@@ -6,9 +6,8 @@
 
 namespace bramah::client {
 
-inline constexpr uint64_t kEndpointDraw = 101;      // where in the list of endpoints to start
-inline constexpr uint64_t kBackoffDraw = 102;       // jitter; ordinal: number of the back-off
-inline constexpr uint64_t kSessionNonceDraw = 103;  // entity: high or low half; ordinal: number of the CreateSession
+inline constexpr uint64_t kEndpointDraw = 101;  // where in the list of endpoints to start
+inline constexpr uint64_t kBackoffDraw = 102;   // jitter; ordinal: number of the back-off
 
 }  // namespace bramah::client
 

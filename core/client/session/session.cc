@@ -4,8 +4,6 @@
 
 #include "core/base/bytes.h"
 #include "core/base/check.h"
-#include "core/base/keyed.h"
-#include "core/client/session/draws.h"
 #include "core/client/session/lease.h"
 
 namespace bramah::client {
@@ -50,7 +48,6 @@ void Session::StartOver(Time at) {
 }
 
 uint64_t Session::HalfNonce(uint64_t half) const {
-  if (!secret_) return Draw(seed_, kSessionNonceDraw, half, creations_);
   std::string bytes;
   ByteWriter out(&bytes);
   out.Bytes("session nonce");  // what else is made with the key says what it is, too
@@ -243,7 +240,7 @@ Time Session::TransmitAt(ConnId conn) const {
   return std::max(ask_.last_sent + config_->keepalive_retry, OverdueAt());
 }
 
-// A master or proxy of an earlier release does not renew early, but the repetition at this time makes it do so.
+// If the early renewal of a holder has not come by this time, the repetition makes the master or proxy renew at once.
 Time Session::OverdueAt() const {
   if (queued_.conn) return std::max(queued_.until, ShortAt());
   return holds_ && state_ == SessionState::kActive ? RenewalAt(2) : ShortAt();

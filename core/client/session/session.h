@@ -41,8 +41,7 @@ struct Former {
 class Session {
  public:
   explicit Session(const ClientConfig* config) : config_(config) {}
-  // Nonces are made with `secret`, so that who has seen one knows nothing of another, nor of its other half. Without a secret, as
-  // drivers written for earlier releases leave it, they are drawn from `seed`.
+  // Nonces are made with `secret`, so that who has seen one knows nothing of another, nor of its other half.
   void Seed(uint64_t seed, const MacKey& secret) {
     seed_ = seed;
     secret_ = secret;

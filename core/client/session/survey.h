@@ -25,7 +25,7 @@ inline constexpr char kAnyCell[] = "local";
 // Whether it is what a server of this protocol says.
 bool IsServer(const ConnUp& up);
 
-// Who a cell is: its name, and its id, 0 if that is not known. Servers of older releases know none.
+// Who a cell is: its name, and its id, 0 if that is not known.
 struct CellIdentity {
   std::string name;
   uint64_t id = 0;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/api/effects.h"
+#include "core/api/features.h"
 #include "core/api/step.h"
 #include "core/client/client.h"
 
@@ -124,6 +125,7 @@ class Harness {
     hello.set_role(v1::Hello::SERVER);
     hello.set_member(member);
     hello.set_cell_id(cell_id);
+    hello.set_features(kFeatures);
     return hello;
   }
   // Accepts the latest dial, and whoever else was greeted answers that it is of the same cell.

@@ -41,7 +41,7 @@ uint64_t Inbound::SessionsAt(ConnId conn, uint64_t sessions) const {
 std::optional<v1::Farewell> Inbound::Admit(Time now, ConnId conn, const v1::Hello& theirs, ReplicaId member, uint64_t sessions) {
   if (std::optional<v1::Farewell> full = DoorOf(conn).Enter(conn, theirs, SessionsAt(conn, sessions))) return full;
   if (!member) pace_.Enter(now, conn, theirs.principal());
-  if (!member && !theirs.proxy().empty() && (config_->features & v1::FEATURE_PROXIES) != 0) channels_.Add(conn);
+  if (!member && !theirs.proxy().empty()) channels_.Add(conn);
   accepted_[conn] = Accepted{.role = theirs.role(),
                              .member = member,
                              .stream = theirs.connection_number(),

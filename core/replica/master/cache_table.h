@@ -11,7 +11,7 @@
 // acknowledged what it was told. One that has lapsed itself is being closed for good in this mastership, so nobody need remember
 // who went on without it.
 //
-// Soft state of one mastership; a new master starts with an empty table. What clients of earlier releases keep, for as long as
+// Soft state of one mastership; a new master starts with an empty table. What clients without cache leases keep, for as long as
 // their sessions last, is why it then lets nothing change before each of them has dropped that or lapsed.
 #ifndef BRAMAH_CORE_REPLICA_MASTER_CACHE_TABLE_H_
 #define BRAMAH_CORE_REPLICA_MASTER_CACHE_TABLE_H_

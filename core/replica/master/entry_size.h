@@ -1,12 +1,12 @@
 // How large an entry of the log may be, so that whatever is proposed can be replicated: an entry travels whole, in one frame.
 //
 // Of a client's command only what it says itself is bounded, so that every copy of it, at any master, meets the same refusal
-// . What the master adds to a command, the list of what was made uncachable, may make the entry larger than earlier
-// releases take. Such an entry waits until every member says that it takes large frames.
+// . The master adds the list of what was made uncachable, and holds a command whose entry would be too large with
+// it.
 //
-// Then nothing waits for ever. The longest list belongs to the end of a session, which names each node once per class that is
-// touched in another way, three times at most, in 11 bytes or less: 10,000 handles and 10,000 owned nodes, each with all of its 64
-// levels, are 42 MB. That leaves room for two million holders of locks in the nodes that go.
+// The longest list belongs to the end of a session, which names each node once per class that is touched in another way, three
+// times at most, in 11 bytes or less: 10,000 handles and 10,000 owned nodes, each with all of its 64 levels, are 42 MB. That
+// leaves room for two million holders of locks in the nodes that go.
 #ifndef BRAMAH_CORE_REPLICA_MASTER_ENTRY_SIZE_H_
 #define BRAMAH_CORE_REPLICA_MASTER_ENTRY_SIZE_H_
 
@@ -22,11 +22,7 @@ namespace bramah::replica {
 inline constexpr uint64_t kCommandBytesMax = kRequestLengthMax;
 // What is around an entry in its frame, and its own header, with room to spare.
 inline constexpr uint64_t kAroundEntry = 1 << 10;
-
-// Largest entry that every member takes. `known_to_all`: bits of v1::Feature; `frame`: what those take who do not know large ones.
-constexpr uint64_t EntryBytesMax(uint64_t known_to_all, uint64_t frame) {
-  return ((known_to_all & v1::FEATURE_LARGE_FRAMES) != 0 ? kLargeFrameLengthMax : frame) - kAroundEntry;
-}
+inline constexpr uint64_t kEntryBytesMax = kLargeFrameLengthMax - kAroundEntry;
 
 // What the command takes at most in the log with the list of `touches`: an id of up to 10 bytes and classes of one. The rest is
 // for the list's header and for Command.trusted_ns.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/api/command_kinds.h"
+#include "core/api/features.h"
 #include "core/api/path.h"
 #include "core/base/check.h"
 #include "core/replica/clients/channels.h"
@@ -38,23 +39,15 @@ v1::Code CheckOperatorsRight(const MasterContext& m, const ServerConfig& config,
   return code;
 }
 
-// Without its feature a cell would delete whatever the generation is. Only the master refuses that: such entries of earlier
-// releases have to be applied as they were.
-uint64_t FeaturesToPropose(const v1::Command& command) {
-  const auto compares = [](const v1::Command& change) { return ActOf(change.kind()) == v1::DELETE && change.compare(); };
-  const bool any = compares(command) || std::any_of(command.parts().begin(), command.parts().end(), compares) ||
-                   std::any_of(command.otherwise().begin(), command.otherwise().end(), compares);
-  return FeaturesFor(command) | (any ? v1::FEATURE_LOCKS : 0);
-}
-
 // OK, or why no log entry is spent on the command. No copy of what is refused can be in the log: a cell keeps the features that
-// it had once, and only a command without a copy there `outgrows` the volume.
+// it had once, and only a command without a copy there `outgrows` the volume. A recovering master holds the command until the
+// cell has the baseline.
 v1::Code WhyNoEntry(const MasterContext& m, const ServerConfig& config, const v1::Command& command, uint64_t bytes,
                     RefusedCommands& refused, bool outgrows) {
   refused.Trim(RequestSeq(command.first_outstanding()));
   const RequestSeq seq(command.seq());
   if (const v1::Code before = refused.Find(seq); before != v1::OK) return before;
-  const bool supported = (FeaturesToPropose(command) & ~m.cell.features()) == 0;
+  const bool supported = (FeaturesFor(command) & ~(m.cell.features() | kBaseline)) == 0;
   v1::Code code = CheckOperatorsRight(m, config, command);
   if (code == v1::OK) code = supported ? TooMuch(command, bytes) : v1::UNSUPPORTED;
   if (code == v1::OK && outgrows) code = v1::CELL_FULL;
@@ -115,7 +108,6 @@ void Master::TakeOver(MasterContext& m) {
   BRAMAH_CHECK(phase_ == Phase::kRecovering && m.raft.role() == raft::Role::kLeader);
   taken_over_ = true;
   awake_at_ = m.ctx.now;
-  writes_.SetEntryBytesMax(EntryBytesMax(m.known_to_all, config_->frame_bytes_max));
   const Duration least = m.raft.configuration().lease_ns();
   leases_.Configure(least, config_->keepalive_margin, config_->session_items_max);
   length_.TakeOver(m.ctx.now, least, leases_.margin(), LeaseMax(m.raft, m.cell));
@@ -133,6 +125,7 @@ void Master::TakeOver(MasterContext& m) {
     CloseSession(m, session, v1::END_BY_OPERATOR);
   }
   SOMETIMES(m.ctx.out.probes(), kFailOverBarrier, !unflushed_.empty());
+  AdmitFeatures(m);
   ServeIfFlushed(m);
 }
 
@@ -150,10 +143,10 @@ Duration Master::NoticeWait(MasterContext& m, Duration late) {
 
 void Master::ServeIfFlushed(MasterContext& m) {
   if (phase_ != Phase::kRecovering || !taken_over_ || !unflushed_.empty() || m.ctx.now < OpensAt(m)) return;
+  if (!HasBaseline(m.cell.features())) return;
   phase_ = Phase::kServing;
   writes_.Wake();
   m.ctx.out.Event(CoreEvent::kMasterServing).epoch = epoch_;
-  AdmitFeatures(m);  // before sessions that need them
   for (const Creation& early : creations_.TakeDeferred()) {
     if (TakesOver(m, early)) Create(m, early);
   }
@@ -176,9 +169,11 @@ void Master::FitLeases(MasterContext& m) {
   m.raft.Propose(m.ctx, raft::EntryKind::kCommand, command.SerializeAsString());  // refused: the mastership is over
 }
 
+// The baseline waits for no member: a replica without it cannot receive the entry from any leader [D-66].
 void Master::AdmitFeatures(MasterContext& m) {
-  const uint64_t more = m.known_to_all & FeaturesOfCalls() & ~m.cell.features() & ~features_asked_;
-  if (more == 0 || phase_ != Phase::kServing) return;
+  const uint64_t more = (m.known_to_all | kBaseline) & ~m.cell.features() & ~features_asked_;
+  if (more == 0) return;
+  SOMETIMES(m.ctx.out.probes(), kFeaturesRequired, (more & ~m.known_to_all) != 0);
   features_asked_ |= more;
   v1::Command command;
   command.set_kind(v1::SET_FEATURES);
@@ -289,8 +284,7 @@ Time Master::TimeEntryDue(const MasterContext& m) const {
   Time end = m.cell.next_delay_end();
   // A failover loses the cluster time since the last entry [L6], which would make the locks of a quiet cell look young.
   constexpr Duration kStampPeriod = 10 * kSecond;
-  if (m.cell.locked_count() > 0 && (m.cell.features() & v1::FEATURE_LOCKS) != 0)
-    end = std::min(end, m.cell.time() + kStampPeriod);
+  if (m.cell.locked_count() > 0) end = std::min(end, m.cell.time() + kStampPeriod);
   return end == kNever || recording_time_ ? kNever : m.raft.WhenClusterTime(end);
 }
 
@@ -549,7 +543,6 @@ void Master::Settle(MasterContext& m) {
   ServeIfFlushed(m);
   AdmitFeatures(m);
   leases_.SetMembersVersion(m.ctx.now, MembersVersion(m.raft));
-  writes_.SetEntryBytesMax(EntryBytesMax(m.known_to_all, config_->frame_bytes_max));
   // No snapshot can replace entries that are not committed, so they would fill the volume.
   const bool awaits_followers = m.raft.AwaitsFollowers(m.ctx.now, m.raft.configuration().election_min_ns());
   const storage::Budget& budget = m.ctx.storage.budget();

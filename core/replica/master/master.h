@@ -6,9 +6,9 @@
 // every session with a full lease (3) and is *recovering master*: KeepAlives are answered, requests wait (4). A session of the
 // former epoch is told WRONG_EPOCH, which makes its client drop what it keeps and warn the application (5); its first KeepAlive
 // of the new epoch says that this was done. When every session that keeps answers has said so, or has lapsed, the master serves
-// (6, 7): before that it proposes nothing but another Lmax, because it does not know who keeps what. Only clients of earlier
-// releases are waited for: the others stopped to use their caches before there was a new master [L7]. Handles and ephemeral nodes
-// are replicated, so that steps 8 and 9 have nothing left to do.
+// (6, 7): before that it proposes nothing but another Lmax and the cell's features, because it does not know who keeps what
+// . Only clients without cache leases are waited for: the others stopped to use their caches before there was a new master
+// [L7]. Handles and ephemeral nodes are replicated, so that steps 8 and 9 have nothing left to do.
 #ifndef BRAMAH_CORE_REPLICA_MASTER_MASTER_H_
 #define BRAMAH_CORE_REPLICA_MASTER_MASTER_H_
 
@@ -180,7 +180,7 @@ class Master {
   // Makes leases as long as the number of sessions asks for, and proposes another Lmax if that takes one; before the master
   // serves, too.
   void FitLeases(MasterContext& m);
-  // Proposes that the cell has the features which all members know by now [D-66].
+  // Proposes that the cell has the baseline, and the further features which all members know by now [D-66].
   void AdmitFeatures(MasterContext& m);
 
   // ---- writes (master_writes.cc)

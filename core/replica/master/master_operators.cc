@@ -45,8 +45,7 @@ void Master::AnswerOperator(MasterContext& m, const v1::Command& question, v1::O
     ListSessions(m, SessionId(question.other()), operates ? nullptr : &principal, outcome);
     if (!operates) return;
   } else if ((FeaturesFor(question) & ~m.cell.features()) != 0) {
-    const ReplicaId leaves(question.kind() == v1::CHANGE_MEMBERS ? question.change().leaves() : 0);
-    outcome.set_code(leaves ? RequireFeatures(m.ctx, m.raft, m.peers, config_->features, leaves) : v1::UNSUPPORTED);
+    outcome.set_code(v1::UNSUPPORTED);
   } else if (question.kind() == v1::CHANGE_MEMBERS) {
     outcome.set_code(ChangeMembers(m.ctx, m.raft, m.addresses, question.change()));
   } else if (question.kind() == v1::EVICT_SESSION) {
@@ -63,7 +62,7 @@ void Master::AnswerOperator(MasterContext& m, const v1::Command& question, v1::O
   if (!operates || !tests_rights) RecordOperator(principal, asker->id(), question.kind(), outcome.code(), m.ctx.out);
 }
 
-// Until the cell has the feature, the order lasts only as long as this mastership [D-76].
+// The order is an entry, so that it outlasts this mastership [D-76].
 bool Master::RecordEviction(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question) {
   const session::Session* const asker = m.cell.FindSession(SessionId(question.session()));
   const SessionId other(question.other());
@@ -72,7 +71,6 @@ bool Master::RecordEviction(MasterContext& m, ConnId conn, uint64_t id, const v1
   v1::Command command;
   command.set_kind(v1::CLOSE_SESSION);
   command.set_session(question.other());
-  if ((FeaturesFor(command) & ~m.cell.features()) != 0) return false;
   // A request that is repeated waits for the entry of its first copy. If the proposal is refused, the mastership is over.
   LogIndex& index = evictions_[other];
   if (!index) {

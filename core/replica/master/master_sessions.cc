@@ -116,9 +116,7 @@ void Master::ExpireClosing(MasterContext& m, SessionId session) {
   end.set_session(session.value());
   end.set_reason(lease->reason);
   // Nobody acted under a lock that its holder never knew of, so nobody need wait for what he may have begun.
-  if ((m.known_to_all & v1::FEATURE_UNTOLD) != 0) {
-    for (const HandleId handle : lease->items.UntoldGrants()) end.add_untold(handle.value());
-  }
+  for (const HandleId handle : lease->items.UntoldGrants()) end.add_untold(handle.value());
   WriteOwn(m, std::move(end));
 }
 

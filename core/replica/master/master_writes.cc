@@ -89,7 +89,7 @@ void Master::Prepare(MasterContext& m, Held& write) {
   write.touches.insert(write.touches.end(), more.begin(), more.end());
   const bool measured = write.from.bytes != 0 && write.command.kind() != v1::NEW_SECRET;
   write.bytes = EntryBytes(measured ? write.from.bytes : write.command.ByteSizeLong(), write.touches);
-  if (!writes_.Fits(write)) {
+  if (!WritePipeline::Fits(write)) {
     CoreEvent& event = m.ctx.out.Event(CoreEvent::kWriteTooLarge);
     event.session = SessionId(write.command.session());
     event.command = write.command.kind();
@@ -135,7 +135,8 @@ void Master::PassCaches(MasterContext& m) {
 
 bool Master::Ready(const Held& write) const {
   const bool own = Has(write.command.kind(), Trait::kDropsOwn) && !write.touches.empty();
-  return writes_.Fits(write) && !caches_.Cached(write.touches, SessionId(write.command.session()), own ? write.touches.front().id : 0);
+  return WritePipeline::Fits(write) &&
+         !caches_.Cached(write.touches, SessionId(write.command.session()), own ? write.touches.front().id : 0);
 }
 
 void Master::Propose(MasterContext& m, Held& write) {

@@ -7,19 +7,17 @@
 namespace bramah::replica {
 namespace {
 
-bool Knows(const Peers& peers, ReplicaId member) {
-  return peers.IsUp(peers.ConnOf(member)) && (peers.FeaturesOf(member) & v1::FEATURE_TRANSFER) != 0;
-}
+bool IsConnected(const Peers& peers, ReplicaId member) { return peers.IsUp(peers.ConnOf(member)); }
 
 bool MaySucceed(const Peers& peers, const v1::Member& member) {
   const bool stays = member.seat() == v1::SEAT_VOTER || member.seat() == v1::SEAT_JOINING;
-  return stays && Knows(peers, ReplicaId(member.id()));
+  return stays && IsConnected(peers, ReplicaId(member.id()));
 }
 
-// Whether those who know how are enough to elect one of them, with this replica's own vote.
+// Whether the connected members are enough to elect one of them, with this replica's own vote.
 bool IsPossible(const MasterContext& m, const Peers& peers) {
   const v1::Configuration& configuration = m.raft.configuration();
-  const auto would_vote = [&](ReplicaId id) { return id == m.raft.self() || Knows(peers, id); };
+  const auto would_vote = [&](ReplicaId id) { return id == m.raft.self() || IsConnected(peers, id); };
   const bool enough = raft::ReachedByQuorum<int>(configuration, m.raft.refinements().election_quorum, would_vote);
   return enough && std::any_of(configuration.members().begin(), configuration.members().end(),
                                [&](const v1::Member& member) { return MaySucceed(peers, member); });

@@ -10,14 +10,8 @@ namespace {
 
 class ServerTransfer : public testing::Test {
  protected:
-  ServerTransfer() { Serve(v1::FEATURE_TRANSFER); }
-  void Follow(uint64_t features = v1::FEATURE_TRANSFER) {
-    v1::Hello hello;
-    hello.set_features(features);
-    server_.Follow(hello);
-  }
-  void Serve(uint64_t features) {
-    Follow(features);
+  ServerTransfer() {
+    server_.Follow();
     server_.RunUntil([this] { return server_.view().phase == Phase::kServing; });
     client_ = server_.Connect();
     session_ = server_.Create(client_, 1);
@@ -90,7 +84,7 @@ TEST_F(ServerTransfer, AnswersWhatIsUnderWayFirst) {
   server_.MakeRoom();
   EXPECT_TRUE(Successors().empty());
   EXPECT_TRUE(server_.Take<v1::Reply>(client_).empty());
-  Follow();
+  server_.Follow();
   server_.RunUntil([this] { return server_.view().role == Role::kFollower; });
   const auto replies = server_.Take<v1::Reply>(client_);
   ASSERT_EQ(replies.size(), 1u);
@@ -112,7 +106,7 @@ TEST_F(ServerTransfer, WaitsUntilNobodyAnswersFromHisCacheAndServesMeanwhile) {
 }
 
 TEST_F(ServerTransfer, HasNothingToDoWhereNobodyElseCouldLead) {
-  Serve(/*features=*/0);
+  for (const uint32_t id : {2, 3}) server_.HangUp(server_.Dialled(ReplicaId(id)));
   server_.MakeRoom();
   EXPECT_FALSE(server_.view().transferring);
   EXPECT_EQ(server_.view().role, Role::kLeader);

@@ -20,6 +20,7 @@
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/replica/config.h"
+#include "core/replica/master/entry_size.h"
 #include "core/replica/master/write_shares.h"
 #include "core/wire/wire.pb.h"
 
@@ -37,8 +38,8 @@ class WritePipeline {
     uint64_t bytes = 0;
     uint64_t growth = 0;  // about what it adds to the state, if the volume is nearly full
   };
-  // A command that is not proposed yet: the master does not serve, somebody may still keep what it touches, not every member
-  // would take an entry that large, it waits for the disk, or it is patient.
+  // A command that is not proposed yet: the master does not serve, somebody may still keep what it touches, its entry would be
+  // too large, it waits for the disk, or it is patient.
   struct Held {
     Pending from;  // no connection: the master itself
     v1::Command command;
@@ -88,10 +89,6 @@ class WritePipeline {
   void Wake() { retry_held_ = true; }
   // Records that an entry was applied, after which a patient command may no longer queue.
   void StateChanged() { state_changed_ = true; }
-  // Sets the size of the largest entry that every member accepts. A change makes a retry due.
-  void SetEntryBytesMax(uint64_t bytes) {
-    if (std::exchange(entry_bytes_max_, bytes) != bytes) Wake();
-  }
   // Large writes are deferred while those of their port that are on their way to the log take `bytes` [ST-20]. All commands but
   // those that give something up are deferred if `bytes` is 0, and while their port has `entries` that are not applied [ST-19].
   // Makes a retry due if some can go on.
@@ -111,8 +108,8 @@ class WritePipeline {
              absl::FunctionRef<void(Held&)> propose);
 
   bool InFlight(SessionId session, RequestSeq seq) const { return in_flight_.contains({session, seq}); }
-  // Returns whether every member accepts the command's entry.
-  bool Fits(const Held& write) const { return write.bytes <= entry_bytes_max_; }
+  // Returns whether the command's entry fits into a frame.
+  static bool Fits(const Held& write) { return write.bytes <= kEntryBytesMax; }
   // Returns since when the oldest command has waited for caches; kNever if none does.
   Time HeldSince() const;
   bool has_patient() const { return patient_; }
@@ -134,7 +131,6 @@ class WritePipeline {
   bool patient_ = false;  // some of held_ are
   Time patient_until_ = kNever;
   bool state_changed_ = false;  // since the patient commands were last checked
-  uint64_t entry_bytes_max_ = 0;
   uint64_t disk_share_ = UINT64_MAX;
   uint64_t entries_share_ = UINT64_MAX;
   WriteShares shares_;  // of clients' commands that are held, pending or external

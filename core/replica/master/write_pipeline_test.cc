@@ -110,12 +110,12 @@ TEST_F(WritePipelineTest, PatienceEndsWhenAnEntryFreesTheLock) {
   EXPECT_TRUE(IsDue(0, /*queues=*/false));
 }
 
-TEST_F(WritePipelineTest, OnlyAChangedEntryLimitMakesARetryDue) {
-  writes_.SetEntryBytesMax(100);
-  EXPECT_TRUE(IsDue(0));
-  Retry();
-  writes_.SetEntryBytesMax(100);
-  EXPECT_FALSE(IsDue(0));
+TEST_F(WritePipelineTest, AnEntryFitsOnlyIfItsFrameDoes) {
+  WritePipeline::Held write;
+  write.bytes = kLargeFrameLengthMax - kAroundEntry;
+  EXPECT_TRUE(WritePipeline::Fits(write));
+  ++write.bytes;
+  EXPECT_FALSE(WritePipeline::Fits(write));
 }
 
 TEST_F(WritePipelineTest, MisuseFailsAnAssertion) {

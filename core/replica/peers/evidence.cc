@@ -33,7 +33,6 @@ bool IsExcluded(const v1::Configuration& configuration, ReplicaId id) {
 // A committed entry stays on a disk for ever. One that was acknowledged to this leader could be replaced only by a later leader.
 // And a member becomes a voter only after the entry that made it a learner was committed, which needs an only voter [ST-12].
 bool HasForgotten(const raft::Raft& raft, const Peers& peers, const v1::Hello& ours, const v1::Hello& theirs) {
-  if ((theirs.features() & v1::FEATURE_BACKUP) == 0) return false;  // it does not tell
   const LogIndex last(theirs.last_index());
   if (last < peers.HeldBefore(ReplicaId(theirs.member()), theirs.boot())) return true;
   if (last < AcknowledgedBefore(raft, peers, theirs) && Term(theirs.last_term()) <= raft.term()) return true;

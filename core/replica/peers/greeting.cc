@@ -1,5 +1,6 @@
 #include "core/replica/peers/greeting.h"
 
+#include "core/api/features.h"
 #include "core/api/path.h"
 #include "core/base/check.h"
 #include "core/base/mac.h"
@@ -25,6 +26,7 @@ Refusal JudgeMember(const v1::Hello& ours, const v1::Configuration& configuratio
   if (dialled && dialled != ReplicaId(theirs.member())) {
     return {v1::PERMISSION_DENIED, "a different replica listens at that member's endpoint; compare the member lists of both"};
   }
+  if (!HasBaseline(theirs.features())) return {v1::UNSUPPORTED, kBeforeBaseline};
   if (member == nullptr) return JudgeStranger(ours, configuration, theirs);
   return JudgeFit(*member, required, theirs);
 }
@@ -33,7 +35,6 @@ Refusal JudgeMember(const v1::Hello& ours, const v1::Configuration& configuratio
 
 Refusal JudgeFit(const v1::Member& member, uint64_t required, const v1::Hello& theirs) {
   if (IsOtherDisk(member, theirs.disk_high(), theirs.disk_low())) return OtherDisk(member);
-  if (member.seat() != v1::SEAT_VOTER) required |= v1::FEATURE_MEMBERS;
   if ((required & ~theirs.features()) == 0) return {};
   return {v1::UNSUPPORTED, "that replica runs an earlier release and lacks a feature that the cell uses; upgrade it"};
 }
@@ -49,11 +50,6 @@ Refusal WasRemoved() {
 Refusal NotProven() {
   return {v1::CERTIFICATE_REFUSED,
           "the certificate does not match the replica or principal in the handshake; use the one that was issued for it"};
-}
-
-Refusal AnyReplicaTooEarly(ReplicaId old) {
-  return {v1::CERTIFICATE_REFUSED, "replica " + std::to_string(old.value()) +
-                                       " runs an earlier release, which rejects a certificate for any replica; upgrade it first"};
 }
 
 Refusal OlderDirectory() {
@@ -90,16 +86,15 @@ Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, con
   return client ? Refusal() : JudgeMember(ours, configuration, theirs, dialled, required);
 }
 
-void SendFarewell(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out, const v1::Evidence& evidence) {
-  if ((features & v1::FEATURE_FAREWELL) == 0) return;
+void SendFarewell(ConnId conn, const Refusal& refusal, Effects& out, const v1::Evidence& evidence) {
   v1::Farewell& farewell = out.Send<v1::Farewell>(conn);
   farewell.set_code(refusal.code);
   farewell.set_reason(refusal.reason);
   if (evidence.cell_id() != 0) *farewell.mutable_evidence() = evidence;
 }
 
-void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out, const v1::Evidence& evidence) {
-  SendFarewell(conn, features, refusal, out, evidence);
+void TurnAway(ConnId conn, const Refusal& refusal, Effects& out, const v1::Evidence& evidence) {
+  SendFarewell(conn, refusal, out, evidence);
   out.Close(conn, CloseReason::kForeign);
 }
 

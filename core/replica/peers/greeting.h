@@ -13,12 +13,6 @@
 namespace bramah::replica {
 
 inline constexpr uint32_t kProtocolVersion = 1;
-// Bits of v1::Feature that this release knows.
-inline constexpr uint64_t kFeatures = v1::FEATURE_FAREWELL | v1::FEATURE_LARGE_FRAMES | v1::FEATURE_UNTOLD | v1::FEATURE_PATHS |
-                                      v1::FEATURE_TRANSFER | v1::FEATURE_MEMBERS | v1::FEATURE_BACKUP | v1::FEATURE_SECRETS |
-                                      v1::FEATURE_OPERATORS | v1::FEATURE_READS | v1::FEATURE_LOCKS | v1::FEATURE_LEASES |
-                                      v1::FEATURE_ZOOKEEPER | v1::FEATURE_PROXIES | v1::FEATURE_ZOOKEEPER_EXTRAS |
-                                      v1::FEATURE_ANY_REPLICA;
 
 // Why somebody is turned away: what a Farewell says. `reason` is one line, cause and remedy; empty: he is welcome.
 struct Refusal {
@@ -28,7 +22,8 @@ struct Refusal {
 };
 
 // Judges the greeting of whoever connected, or of the member `dialled`, by our own and the members of the cell. What neither side
-// knows yet, the id of the cell, is no reason. `required`: bits of v1::Feature that a member must know.
+// knows yet, the id of the cell, is no reason. Every replica must have the baseline, and a member also the bits of
+// v1::Feature in `required`.
 Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs, ReplicaId dialled,
               uint64_t required = 0);
 // The part of that which can change while a member is connected: its disk and its features.
@@ -39,8 +34,6 @@ Refusal OtherCell();
 Refusal WasRemoved();
 // Of who says to be somebody else than his certificate proves.
 Refusal NotProven();
-// Of a certificate for any replica, which the connected member `old` would reject [D-128].
-Refusal AnyReplicaTooEarly(ReplicaId old);
 // Whether the cell knows the member by another disk than this one. It may know none yet.
 bool IsOtherDisk(const v1::Member& member, uint64_t disk_high, uint64_t disk_low);
 // What such a one is told.
@@ -49,10 +42,10 @@ Refusal OtherDisk(const v1::Member& member);
 inline constexpr uint64_t kNoDisk = ~uint64_t{0};
 Refusal OlderDirectory();
 
-// Closes the connection, and says why if whoever is at the other end knows how to listen; `features`: of his greeting.
-void TurnAway(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out, const v1::Evidence& evidence = {});
+// Closes the connection, and says why.
+void TurnAway(ConnId conn, const Refusal& refusal, Effects& out, const v1::Evidence& evidence = {});
 // The same, but the caller closes the connection.
-void SendFarewell(ConnId conn, uint64_t features, const Refusal& refusal, Effects& out, const v1::Evidence& evidence);
+void SendFarewell(ConnId conn, const Refusal& refusal, Effects& out, const v1::Evidence& evidence);
 
 // Which cell the log is of, cell::Cell::id(), before any of it is applied; 0: it does not tell. REQUIRES: the state before the
 // log has no secret, as in a new or a restored cell.

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/api/command_kinds.h"
+#include "core/api/features.h"
 #include "core/cell/cell.h"
 #include "core/replica/peers/peers.h"
 #include "core/replica/testing/lone_server.h"
@@ -33,7 +34,9 @@ uint64_t IdIn(std::initializer_list<raft::Entry> entries) {
   return CellIdIn(log);
 }
 
-TEST(Greeting, TellsOfEveryFeatureThatACallNeeds) { EXPECT_EQ(FeaturesOfCalls() & ~kFeatures, 0u); }
+TEST(Greeting, TellsOfEveryFeatureThatACallNeeds) {
+  for (const CommandKindRow& row : kRowsByKind) EXPECT_EQ(row.feature & ~kFeatures, 0u) << row.kind;
+}
 
 TEST(CellIdIn, ALogThatNoMasterWroteToTellsNothing) {
   EXPECT_EQ(IdIn({}), 0u);
@@ -143,7 +146,6 @@ v1::Hello OfCell(uint64_t cell_id, v1::Hello::Role role = v1::Hello::CLIENT) {
   v1::Hello hello;
   hello.set_role(role);
   hello.set_cell_id(cell_id);
-  hello.set_features(v1::FEATURE_FAREWELL);
   if (role == v1::Hello::PEER) hello.set_member(2);
   return hello;
 }
@@ -178,15 +180,6 @@ TEST(ServerOfACell, TurnsAwayAClientOfAnotherAndSaysWhy) {
   EXPECT_TRUE(server.Take<v1::KeepAliveReply>(conn).empty()) << "its session lives elsewhere";
   EXPECT_FALSE(server.HasClosed(server.Connect(OfCell(server.view().cell->id()))));
   EXPECT_FALSE(server.HasClosed(server.Connect(OfCell(0))));
-}
-
-TEST(ServerOfACell, SendsNoFarewellToWhoDoesNotKnowIt) {
-  LoneServer server;
-  v1::Hello old = OfCell(kOtherCell);
-  old.clear_features();
-  const ConnId conn = server.Connect(old);
-  EXPECT_TRUE(server.Take<v1::Farewell>(conn).empty());
-  EXPECT_TRUE(server.HasClosed(conn));
 }
 
 TEST(ServerOfACell, TurnsAwayWhatBelongsToAnotherWhenItLearnsItsOwn) {

@@ -117,24 +117,6 @@ void DescribeMembers(const raft::Raft& raft, const Addresses& addresses, Time no
   DescribeEach(raft, now, outcome.configuration(), *outcome.mutable_members());
 }
 
-v1::Code RequireFeatures(raft::Context& ctx, raft::Raft& raft, const Peers& peers, uint64_t own, ReplicaId leaves) {
-  if (FindMember(raft.configuration(), leaves) == nullptr) return v1::NOT_FOUND;
-  uint64_t known = own & FeaturesOfCalls();
-  for (const v1::Member& member : raft.configuration().members()) {
-    const ReplicaId id(member.id());
-    const bool absent = !raft.Reaches(id) && (id == leaves || peers.FeaturesOf(id) == 0);
-    if (id != raft.self() && !absent) known &= peers.FeaturesOf(id);
-  }
-  if ((known & v1::FEATURE_OPERATORS) == 0) return v1::UNSUPPORTED;
-  if ((known & ~raft.configuration().features()) == 0 || !raft.MayChangeMembers()) return v1::MEMBERS_CHANGING;
-  if (!CanDecide(raft, ctx.now, raft.configuration())) return v1::QUORUM_AT_RISK;
-  v1::Configuration next = raft.configuration();
-  next.set_features(next.features() | known);
-  ctx.out.probes().Reach(PROBE(kFeaturesRequired));
-  raft.ChangeMembers(ctx, next);
-  return v1::MEMBERS_CHANGING;
-}
-
 v1::Code ChangeMembers(raft::Context& ctx, raft::Raft& raft, const Addresses& addresses, const v1::MemberChange& change) {
   const v1::Configuration& now = raft.configuration();
   const ReplicaId leaves(change.leaves());

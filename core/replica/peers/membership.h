@@ -5,7 +5,6 @@
 
 #include "core/raft/raft.h"
 #include "core/replica/peers/addresses.h"
-#include "core/replica/peers/peers.h"
 #include "core/wire/wire.pb.h"
 
 namespace bramah::replica {
@@ -18,11 +17,6 @@ void DescribeMembers(const raft::Raft& raft, const Addresses& addresses, Time no
 // Begins the change. OK: it is under way, or was made before, so a repeated question does no harm. Otherwise it has not begun.
 // In a cell whose members have all moved, the first change that records an endpoint records all, and is to be asked again.
 v1::Code ChangeMembers(raft::Context& ctx, raft::Raft& raft, const Addresses& addresses, const v1::MemberChange& change);
-
-// For a cell that lacks the feature for removing `leaves` because members were never heard, that one among them: requires of all
-// members what the others know, after which the cell gets those features [D-79]. MEMBERS_CHANGING: ask again soon. UNSUPPORTED: a
-// member of an earlier release is in the way. `own`: the features of this replica.
-v1::Code RequireFeatures(raft::Context& ctx, raft::Raft& raft, const Peers& peers, uint64_t own, ReplicaId leaves);
 
 }  // namespace bramah::replica
 

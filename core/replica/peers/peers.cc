@@ -201,7 +201,6 @@ uint64_t Peers::KnownToAll(const v1::Configuration& configuration, uint64_t vers
     // A learner that was never heard holds nothing back: it is rejected later if it lacks a feature of the cell.
     if (id != self && (member.seat() != v1::SEAT_LEARNER || FeaturesOf(id) != 0)) known_to_all_ &= FeaturesOf(id);
   }
-  known_to_all_ |= configuration.features();  // a member without them receives no later entry
   return known_to_all_;
 }
 

@@ -4,7 +4,6 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "core/api/command_kinds.h"
 #include "core/base/check.h"
 #include "core/raft/members.h"
 #include "core/replica/peers/divergence.h"
@@ -25,7 +24,7 @@ void Standing::Start(raft::Context& ctx, const raft::Raft& raft, const cell::Cel
   boot_term_ = raft.term();
   founding_.Start(ctx.now, ctx.storage.HasMark(Mark::kClaimed));
   hello_.set_role(v1::Hello::PEER);
-  hello_.set_features(kFeatures & config_->features);
+  hello_.set_features(config_->features);
   hello_.set_cell_id(cell.id() != 0 ? cell.id() : CellIdIn(raft.log()));
   if (hello_.cell_id() == 0 && !recovered.snapshot.has_value()) hello_.set_founders(FoundersHash(*config_));
   Announce(raft, ctx.out);
@@ -136,22 +135,20 @@ Finding Standing::OnReminder(raft::Context& ctx, const raft::Raft& raft, const v
   return Finding::kStale;
 }
 
-uint64_t Standing::RequiredFeatures(const raft::Raft& raft, const cell::Cell& cell) const {
-  return cell.features() | raft.configuration().features() | features_in_log_;
-}
+uint64_t Standing::RequiredFeatures(const cell::Cell& cell) const { return cell.features() | features_in_log_; }
 
 // A leader sends its log before it has applied it: after a restart, all of it.
 void Standing::ReadFeaturesInLog(const raft::Raft& raft, const cell::Cell& cell, LogIndex applied) {
   const bool leads = raft.role() == raft::Role::kLeader;
   if (!leads) features_in_log_ = 0;
-  if (leads && (FeaturesOfCalls() & ~cell.features()) != 0)
+  if (leads && (config_->features & ~cell.features()) != 0)
     features_in_log_ |= FeaturesIn(raft.log(), std::max(features_read_, applied));
   features_read_ = leads ? raft.log().last() : LogIndex();
 }
 
 bool Standing::UpdateRequirements(const raft::Raft& raft, const cell::Cell& cell, LogIndex applied) {
   ReadFeaturesInLog(raft, cell, applied);
-  const std::pair state(raft.configuration_version(), RequiredFeatures(raft, cell));
+  const std::pair state(raft.configuration_version(), RequiredFeatures(cell));
   return std::exchange(requirements_, state) != state;
 }
 

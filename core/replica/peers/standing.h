@@ -1,5 +1,5 @@
 // Standing: this replica's place in its cell. It tracks whether the replica is founding, joining, a member or removed [D-77,
-// D-78], what it announces in handshakes, and which features it requires of other members [D-79].
+// D-78], what it announces in handshakes, and which features it requires of other members [D-66].
 //
 // The caller owns the connections, and closes those that no longer qualify.
 #ifndef BRAMAH_CORE_REPLICA_PEERS_STANDING_H_
@@ -54,7 +54,7 @@ class Standing {
   // Returns whether the members or RequiredFeatures have changed since the last call. `cell` is the state after entry `applied`.
   bool UpdateRequirements(const raft::Raft& raft, const cell::Cell& cell, LogIndex applied);
   // Returns the bits of v1::Feature that every member must know.
-  uint64_t RequiredFeatures(const raft::Raft& raft, const cell::Cell& cell) const;
+  uint64_t RequiredFeatures(const cell::Cell& cell) const;
 
  private:
   v1::Standing StandingAt(const raft::Context& ctx, const raft::Raft& raft) const;

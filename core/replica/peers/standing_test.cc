@@ -84,7 +84,7 @@ TEST_F(StandingTest, ALeaderRequiresAFeatureBeforeItsEntryIsApplied) {
   command.set_features(v1::FEATURE_LOCKS);
   cluster_.Propose(1, command.SerializeAsString());
   EXPECT_TRUE(standing_.UpdateRequirements(raft_, cell_, LogIndex()));
-  EXPECT_EQ(standing_.RequiredFeatures(raft_, cell_), uint64_t{v1::FEATURE_LOCKS});
+  EXPECT_EQ(standing_.RequiredFeatures(cell_), uint64_t{v1::FEATURE_LOCKS});
 }
 
 TEST_F(StandingTest, SaysThatItIsUnclaimedOnlyUntilItHearsOfACell) {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "core/api/effects.h"
+#include "core/api/features.h"
 #include "core/api/step.h"
 #include "core/base/time.h"
 #include "core/replica/config.h"
@@ -71,10 +72,13 @@ class LoneServer : public LoneDriver {
     return at == dialled_.end() ? ConnId() : at->second;
   }
   // The other members say `hello` when they are dialled, vote for this one and store what it sends, until FallSilent.
-  void Follow(const v1::Hello& hello = v1::Hello()) {
+  // With `only`, just that member does. A replica whose `hello` names no feature is of this release, here and in Connect.
+  void Follow(const v1::Hello& hello = v1::Hello(), ReplicaId only = {}) {
     follow_ = true;
     for (const auto& [member, conn] : std::map<ReplicaId, ConnId>(dialled_)) {
+      if (only && member != only) continue;
       v1::Hello theirs = hello;
+      if (theirs.features() == 0) theirs.set_features(kFeatures);
       theirs.set_version(1);
       theirs.set_cell(config_.cell);
       theirs.set_role(v1::Hello::SERVER);
@@ -86,6 +90,8 @@ class LoneServer : public LoneDriver {
   void AnswerDial(ReplicaId member, const v1::Hello& hello, const Proven* proven) {
     Step(ConnUp{Dialled(member), &hello, proven});
   }
+  // The other members confirm no entry after `last`.
+  void StoreUpTo(LogIndex last) { stored_max_ = last.value(); }
   void FallSilent() { follow_ = false; }
   // This one says nothing any more, though it is connected.
   void FallSilent(ReplicaId member) { silent_ = Dialled(member); }
@@ -102,6 +108,7 @@ class LoneServer : public LoneDriver {
     hello.set_version(1);
     hello.set_cell(config_.cell);
     if (hello.role() == v1::Hello::UNKNOWN) hello.set_role(v1::Hello::CLIENT);
+    if (hello.role() == v1::Hello::PEER && hello.features() == 0) hello.set_features(kFeatures);
     last_conn_ += 2;
     Step(ConnUp{ConnId(last_conn_), &hello, proven});
     return ConnId(last_conn_);
@@ -208,7 +215,7 @@ class LoneServer : public LoneDriver {
       reply.set_term(append->term());
       reply.set_round(append->round());
       reply.set_success(true);
-      reply.set_match_index(append->prev_index() + static_cast<uint64_t>(append->entries_size()));
+      reply.set_match_index(std::min(stored_max_, append->prev_index() + static_cast<uint64_t>(append->entries_size())));
       AnswerWith(send.to, reply);
     }
   }
@@ -246,6 +253,7 @@ class LoneServer : public LoneDriver {
   std::vector<ConnId> closed_;
   v1::Hello greeting_;
   bool follow_ = false;
+  uint64_t stored_max_ = UINT64_MAX;
   ConnId silent_;  // of a member that does not follow
   std::vector<std::pair<ConnId, std::unique_ptr<google::protobuf::Message>>> sent_;
   std::vector<CoreEvent> events_;

@@ -1,5 +1,5 @@
-// For tests: a LoneServer that has founded a cell, whose other members know all features. The server starts as the master. A test
-// makes it a follower by sending it the messages of a later leader.
+// For tests: a LoneServer that has founded a cell, whose other members know every feature. The server starts as the master. A
+// test makes it a follower by sending it the messages of a later leader.
 #ifndef BRAMAH_CORE_REPLICA_TESTING_SETTLED_SERVER_H_
 #define BRAMAH_CORE_REPLICA_TESTING_SETTLED_SERVER_H_
 

@@ -72,7 +72,7 @@ struct Transaction {
   std::string_view part = {};
 };
 
-// Whether it needs FEATURE_ZOOKEEPER_EXTRAS and a newer encoding of the state: it is a part, or has a TTL or an unusual timeout.
+// Whether it needs the encoding of the state that has extras: it is a part, or has a TTL or an unusual timeout.
 bool HasExtras(const Transaction& transaction);
 
 // Appends to `bytes`.

@@ -83,7 +83,6 @@ class LoneFrontEnd final : private Replica {
 
   Options options;
   bool fires_timer = true;  // whenever it is due
-  bool extras = true;       // the cell has the feature
   bool confirmed = true;    // a majority answers
   admission::Overload master_overload;
   size_t writes_max = 512;  // in flight
@@ -127,7 +126,6 @@ class LoneFrontEnd final : private Replica {
   bool HasLease() const override { return true; }
   uint64_t StartRound() override { return 0; }
   uint64_t ConfirmedRound() const override { return 0; }
-  bool has_extras() const override { return extras; }
   Duration authority_margin() const override { return 600 * kMillisecond; }
   bool LedRecently() const override { return confirmed; }
   admission::Overload& overload() override { return master_overload; }

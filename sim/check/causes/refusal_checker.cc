@@ -151,9 +151,8 @@ void RefusalChecker::CollectForMembers(const ProcessStep& step, const v1::Config
     const Duration timeout = configuration.election_min_ns();
     const auto responds = [&](const v1::Member& member) { return silence_of(member.id()) <= timeout; };
     const bool links_are_stable = step.local - leader.link_lost > timeout;
-    const bool cell_allows_changes = (view.cell->features() & v1::FEATURE_MEMBERS) != 0;
     const MemberFacts facts{.configuration = &configuration,
-                            .committed = view.configured_at <= view.commit && cell_allows_changes,
+                            .committed = view.configured_at <= view.commit,
                             .all_respond = links_are_stable && std::ranges::all_of(configuration.members(), responds),
                             .leaver_silent = silence_of(call.command.change().leaves())};
     call.causes.Add(RefusalsOfMembers(facts, call.command));

@@ -94,10 +94,6 @@ TEST_F(FullVolumeTest, AWriteOfAClosingSessionFillsItOnlyIfAnEarlierCopyHasArriv
 }
 
 TEST_F(RefusalCheckerTest, AMoveWaitsForTheListOnlyIfAllFoundersMayHaveMovedBesideAMemberThatHasJoined) {
-  v1::Command features;
-  features.set_kind(v1::SET_FEATURES);
-  features.set_features(v1::FEATURE_MEMBERS);
-  cell_.Do(features);
   v1::Configuration configuration;
   for (const uint32_t id : {1, 2, 3}) configuration.add_members()->set_id(id);
   server_.configuration = &configuration;

@@ -22,21 +22,6 @@ using BatchParts = google::protobuf::RepeatedPtrField<v1::Command>;
 // Returns whether the command has any of these bits of v1::OpenFlag.
 bool HasAnyOpenFlag(const v1::Command& command, uint32_t flags) { return (command.open_flags() & flags) != 0; }
 
-// Returns the bits of v1::Feature that a cell needs for the command.
-uint64_t FeaturesOfCall(const v1::Command& command) {
-  const v1::CommandKind kind = command.kind();
-  uint64_t features = 0;
-  if (Is(kind, Fact::kAtPath)) features |= Is(kind, Fact::kQuestion) ? v1::FEATURE_READS : v1::FEATURE_PATHS;
-  if (kind == v1::GET_LOCKS) features |= v1::FEATURE_READS;
-  if (kind == v1::NEW_SECRET) features |= v1::FEATURE_SECRETS;
-  const bool is_administrative = kind >= v1::GET_MEMBERS && kind <= v1::EVICT_SESSION;
-  if (is_administrative) features |= v1::FEATURE_MEMBERS;
-  const bool observes_locks = HasAnyOpenFlag(command, v1::OPEN_OBSERVE) || (command.events() & v1::EVENT_LOCK_RELEASED) != 0;
-  const bool removes_conditionally = Is(kind, Fact::kRemovesNode) && command.compare();
-  if (observes_locks || removes_conditionally) features |= v1::FEATURE_LOCKS;
-  return features;
-}
-
 // Returns whether the command's open flags exclude each other, or its contents [D-46].
 bool HasConflictingOpenFlags(const v1::Command& command) {
   const bool directory = HasAnyOpenFlag(command, v1::OPEN_DIRECTORY);
@@ -84,7 +69,6 @@ class RefusalModel {
 
   // Returns the refusals of the command. May be called only once.
   CodeSet Of(const v1::Command& command) {
-    CheckFeatures(command);
     switch (command.kind()) {
       case v1::OPEN_SESSION: CheckOpenSession(command); break;
       case v1::EVICT_SESSION: CheckEviction(command); break;
@@ -111,11 +95,6 @@ class RefusalModel {
   // Returns whether the command's handle holds the node's lock. The session must exist.
   bool HasLock(const lock::Node& node, const v1::Command& command) const {
     return node.lock.holders().contains({session_->id(), client::AtMaster(HandleId(command.handle()))});
-  }
-
-  void CheckFeatures(const v1::Command& command) {
-    const uint64_t missing = FeaturesOfCall(command) & ~cell_.features();
-    codes_.AddIf(missing != 0, v1::UNSUPPORTED);
   }
 
   // Checks that the ACL of this name admits the caller. The ACL is the file /acl/NAME, which lists principals.
@@ -330,7 +309,6 @@ class RefusalModel {
   void CheckBatch(const v1::Command& batch) {
     for (const BatchParts* branch : {&batch.parts(), &batch.otherwise()}) {
       for (const v1::Command& part : *branch) {
-        CheckFeatures(part);
         // A master with a small volume refuses growth before the entry decides which branch is taken [ST-19].
         if (part.kind() == v1::CREATE || Is(ThroughHandle(part.kind()), Fact::kSetsContents)) CheckGrowth(part);
       }

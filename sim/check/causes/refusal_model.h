@@ -22,7 +22,7 @@ CodeSet RefusalsInState(const cell::Cell& cell, const cell::Limits& limits, Sess
 // What a master can know of the members when it decides on a change of them.
 struct MemberFacts {
   const v1::Configuration* configuration = nullptr;  // The members. Must not be null.
-  bool committed = true;                             // Whether the configuration is committed, and the cell has FEATURE_MEMBERS.
+  bool committed = true;                             // Whether the configuration is committed.
   bool all_respond = true;                           // Whether every member has certainly responded within an election timeout.
   Duration leaver_silent = 0;                        // For how long, at least, the member that is to leave has not responded.
 };

@@ -1,6 +1,6 @@
 // lock.certainty: for as long as a client was once certain of a lock, no other session holds it in a conflicting way, whoever
 // removes the node meanwhile [INV-33, D-86]. What the holder's own session does ends the promise: a release, a close, a removal,
-// its end or the death of its process. Needs clocks within rho, and a cell with FEATURE_LOCKS. Whether or not another
+// its end or the death of its process. Needs clocks within rho. Whether or not another
 // session wants the lock, a client believes only in one that the cell counts for it.
 //
 // The promise is a duration (Lock::certain_for), which passes at the clock's unadjusted rate. A later slew does not prolong it.

@@ -147,7 +147,7 @@ void MistakeChecker::CheckRejection(Time at, ReplicaId replica, const replica::S
     const auto says_why = [&effects](Effects::Ref ref) {
       return ref.op == Effects::Op::kSend && effects.send(ref).kind == MessageKind::kFarewell;
     };
-    const bool owes_evidence = HasEvidenceAgainst(replica, ReplicaId(hello.member())) && (hello.features() & v1::FEATURE_FAREWELL) != 0;
+    const bool owes_evidence = HasEvidenceAgainst(replica, ReplicaId(hello.member()));
     if (!owes_evidence || std::any_of(effects.ops().begin(), effects.ops().end(), says_why)) return;
     return reporter_->Report("operator.stale_stops", at,
                              absl::StrCat("r", replica.value(), " rejects the copy r", hello.member(), " without saying why"));

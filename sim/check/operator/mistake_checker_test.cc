@@ -113,7 +113,10 @@ TEST_F(MistakeCheckerTest, AWitnessMustRejectTheGreetingOfACopy) {
   hello.set_member(1);
   for (const bool rejects : {true, false}) {
     Effects effects;
-    if (rejects) effects.Close(ConnId(2), CloseReason::kForeign);
+    if (rejects) {
+      effects.Send<v1::Farewell>(ConnId(2)).set_code(v1::OLDER_DIRECTORY);
+      effects.Close(ConnId(2), CloseReason::kForeign);
+    }
     checker_.Delivered(kR1, kR2, {MessageKind::kHello, &hello});
     checker_.AfterStep(1, kR2, witness.Step(), effects);
     EXPECT_EQ(Fired(), rejects ? "" : "operator.stale_stops");
@@ -206,7 +209,6 @@ TEST_F(MistakeCheckerTest, AWitnessMustSayWhyItRejectsACopy) {
   witness.view().cell_id = 7;
   v1::Hello hello;
   hello.set_member(1);
-  hello.set_features(v1::FEATURE_FAREWELL);
   for (const bool says : {true, false}) {
     Effects effects;
     if (says) effects.Send<v1::Farewell>(ConnId(2));

@@ -4,41 +4,19 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/cell/cell.h"
+#include "sim/base/releases.h"
 #include "sim/base/short_text.h"
 
 namespace bramah::sim {
-namespace {
-
-// Stated again from the papers, not taken from the core's table.
-uint64_t FeatureOfEntry(v1::CommandKind kind) {
-  switch (kind) {
-    case v1::SET_FEATURES:
-    case v1::SET_CONTENTS_AT:
-    case v1::ADD_AT:
-    case v1::DELETE_AT: return v1::FEATURE_PATHS;
-    case v1::NEW_SECRET: return v1::FEATURE_SECRETS;
-    case v1::CLOSE_SESSION: return v1::FEATURE_OPERATORS;
-    case v1::ZOOKEEPER: return v1::FEATURE_ZOOKEEPER;
-    default: return 0;
-  }
-}
-
-}  // namespace
 
 void OrderChecker::AfterStep(Time at, ReplicaId replica, uint64_t features, const replica::ServerView& view,
                              const Effects& effects) {
   if (!view.ready) return;
   if (view.commit > scanned_) NoteCommitted(view);
-  if (view.changed_from && features != ~uint64_t{0}) CheckStored(at, replica, features, view);
+  if (view.changed_from && features != kSimulatedFeatures) CheckStored(at, replica, features, view);
   if (view.role == replica::Role::kLeader) led_at_[replica.value()] = at;
-  if (replicates_ends_since_ == kNever && (view.cell->features() & v1::FEATURE_OPERATORS) != 0) replicates_ends_since_ = at;
   for (const CoreEvent& event : effects.events()) {
     if (event.kind == CoreEvent::kOperatorAction && event.session) mastered_in_ = std::max(mastered_in_, view.term);
-    if (event.kind == CoreEvent::kApplied && (FeatureOfEntry(event.command) & ~features) != 0) {
-      reporter_->Report("operator.features", at,
-                        absl::StrCat("r", replica.value(), " applies a ", v1::CommandKind_Name(event.command),
-                                     ", which its release does not know"));
-    }
     const auto evicted = event.kind == CoreEvent::kSessionLease ? evicted_.find(event.session) : evicted_.end();
     if (evicted != evicted_.end() && view.term >= evicted->second) {
       reporter_->Report(
@@ -48,22 +26,19 @@ void OrderChecker::AfterStep(Time at, ReplicaId replica, uint64_t features, cons
   }
 }
 
-// Any later leader may tell it that such an entry is committed.
+// Any later leader may tell it that such an entry is committed. Every entry that uses a feature follows the one that enables it.
 void OrderChecker::CheckStored(Time at, ReplicaId replica, uint64_t features, const replica::ServerView& view) {
+  uint64_t needs = view.cell->features();
   v1::Command command;
   for (LogIndex index = std::max(view.changed_from, view.log->base().Next()); index <= view.log->last(); index = index.Next()) {
     const raft::Entry& entry = view.log->At(index);
     if (entry.kind() != raft::EntryKind::kCommand || !command.ParseFromString(std::string(entry.payload()))) continue;
     reporter_->Judged("operator.features");
-    uint64_t needs = FeatureOfEntry(command.kind()) | command.features();
-    for (const auto* const parts : {&command.parts(), &command.otherwise()}) {
-      for (const v1::Command& part : *parts) needs |= FeatureOfEntry(part.kind());
-    }
-    if ((needs & ~features) == 0) continue;
-    reporter_->Report("operator.features", at,
-                      absl::StrCat("r", replica.value(), " stores entry ", index.value(), ", a ",
-                                   v1::CommandKind_Name(command.kind()), " that needs a later release"));
+    needs |= command.features();
   }
+  if ((needs & ~features) == 0) return;
+  reporter_->Report("operator.features", at,
+                    absl::StrCat("r", replica.value(), " stores the enabling of a feature that its release does not know"));
 }
 
 void OrderChecker::NoteCommitted(const replica::ServerView& view) {
@@ -112,7 +87,6 @@ void OrderChecker::Ended(Time at, const std::string& principal, const v1::Comman
                       absl::StrCat(what, " is reported as done, but r", order.successor(), " has not become leader"));
   }
   if (order.kind() != v1::EVICT_SESSION) return;
-  if (began <= replicates_ends_since_) return reporter_->NotJudged("operator.done", "the cell did not yet log evictions");
   evicted_.emplace(SessionId(order.other()), mastered_in_);
 }
 

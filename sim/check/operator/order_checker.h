@@ -3,7 +3,7 @@
 //   operator.rights    what needs an operator succeeds only for one, and is denied only to others
 //   operator.done      a change of members that is reported as done is committed; a named successor has led; no later master
 //                      extends the lease of a session whose end was reported; no command waits for a dropped change
-//   operator.features  no replica stores or applies a command of a feature that its release lacks
+//   operator.features  no replica's log or state enables a feature that its release lacks
 #ifndef BRAMAH_SIM_CHECK_OPERATOR_ORDER_CHECKER_H_
 #define BRAMAH_SIM_CHECK_OPERATOR_ORDER_CHECKER_H_
 
@@ -54,7 +54,6 @@ class OrderChecker {
   std::set<std::pair<uint32_t, std::string>> located_;  // members with their endpoints, likewise
   std::map<uint32_t, Time> led_at_;                     // when each replica was last seen to lead
   Term mastered_in_;                                    // the latest term in which a master answered an operator
-  Time replicates_ends_since_ = kNever;                 // from when on the cell has had FEATURE_OPERATORS
   std::map<SessionId, Term> evicted_;                   // with mastered_in_ at that time
 };
 

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "core/cell/cell.h"
+#include "sim/base/releases.h"
 #include "sim/check/testing/fake_replica.h"
 
 namespace bramah::sim {
@@ -72,15 +73,6 @@ TEST_F(OrderCheckerTest, ANamedSuccessorHasLed) {
   EXPECT_EQ(Fired(), "operator.done");
 }
 
-TEST_F(OrderCheckerTest, NoReleaseAppliesWhatItDoesNotKnow) {
-  Effects effects;
-  effects.Event(CoreEvent::kApplied).command = v1::CLOSE_SESSION;
-  checker_.AfterStep(1, kR1, v1::FEATURE_OPERATORS, replica_.Step(), effects);
-  EXPECT_EQ(Fired(), "");
-  checker_.AfterStep(1, kR1, v1::FEATURE_OPERATORS - 1, replica_.Step(), effects);
-  EXPECT_EQ(Fired(), "operator.features");
-}
-
 TEST_F(OrderCheckerTest, NoCommandWaitsForADroppedChange) {
   order_.set_kind(v1::CHANGE_MEMBERS);
   checker_.Waited(1, order_, 10);
@@ -89,11 +81,14 @@ TEST_F(OrderCheckerTest, NoCommandWaitsForADroppedChange) {
   EXPECT_EQ(Fired(), "operator.done");
 }
 
-TEST_F(OrderCheckerTest, AnEarlierReleaseMustNotStoreALaterCommand) {
-  order_.set_kind(v1::ZOOKEEPER);
-  replica_.Append(1, order_.SerializeAsString());
-  checker_.AfterStep(1, kR1, v1::FEATURE_PATHS, replica_.Step(), Effects());
-  EXPECT_EQ(Fired(), "operator.features");
+TEST_F(OrderCheckerTest, AnEarlierReleaseMustNotStoreTheEnablingOfALaterFeature) {
+  order_.set_kind(v1::SET_FEATURES);
+  for (const uint64_t features : {kBaseline, kSimulatedFeatures}) {
+    order_.set_features(features);
+    replica_.Append(1, order_.SerializeAsString());
+    checker_.AfterStep(1, kR1, kBaseline, replica_.Step(), Effects());
+    EXPECT_EQ(Fired(), features == kBaseline ? "" : "operator.features");
+  }
 }
 
 }  // namespace

@@ -62,8 +62,8 @@ void DrawSessionKnobs(Dice& dice, v1::Knobs& knobs) {
   // session of a lock holder counts as eight.
   knobs.set_keepalive_spacing_ns(LogInOrZero(dice, 300'000, knobs.lease_ns() / 48, knobs.lease_ns() / 12));
   knobs.set_cache_handles(dice.Hit(500'000));
-  // Clients without cache leases behave like those of earlier releases.
-  knobs.set_cache_leases(dice.Hit(700'000));
+  // Clients without cache leases behave like Chubby's.
+  knobs.set_cache_leases(dice.Hit(800'000));
   const Duration ready_for = LogInOrZero(dice, 600'000, knobs.election_min_ns(), 10 * kSecond);
   if (knobs.cache_leases()) knobs.set_cache_ready_ns(ready_for);
 }

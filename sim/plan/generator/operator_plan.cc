@@ -33,8 +33,6 @@ enum OperatorDraw : uint64_t {
 // A mistake is drawn more often than the rest: it has more variants.
 constexpr std::array kStories = {Story::kUpgrade,  Story::kMoves,    Story::kAbsentFounder, Story::kRestore,     Story::kRestore,
                                  Story::kRollBack, Story::kRollBack, Story::kEmpty,         Story::kWrongMembers};
-// What the two earlier releases know.
-constexpr std::array<uint64_t, 3> kEarlierReleases = {0, v1::FEATURE_OPERATORS - 1, v1::FEATURE_ZOOKEEPER_EXTRAS - 1};
 constexpr uint32_t kIdsOfPod = 5;
 constexpr uint32_t kIdsOfAllPodsMax = 64;
 constexpr uint32_t kLargeFileBytes = 48 << 10;
@@ -146,9 +144,7 @@ class Author {
 
 void AddUpgrade(Author& author, v1::Plan& plan) {
   for (const uint32_t id : author.Some(plan.replicas())) {
-    v1::Release& release = *plan.add_release();
-    release.set_process(EndpointOf(id));
-    release.set_features(kEarlierReleases.at(static_cast<size_t>(author.dice().In(0, 2))));
+    plan.add_release()->set_process(EndpointOf(id));
     author.Act(v1::Fault::UPGRADE, id, author.During(10, 90));
   }
 }
@@ -389,18 +385,6 @@ void AddLargeReads(const Settings& settings, v1::Plan& plan) {
   }
 }
 
-// A write that replicas of the earliest release cannot take. It waits for all members, so none may be gone for good.
-void AddOversizedWrite(const Settings& settings, v1::Plan& plan) {
-  const bool all_stay =
-      settings.disks.rotten_replicas + settings.processes.replicas_away == 0 && settings.admin.members_change_every == 0;
-  if (settings.admin.story != Story::kUpgrade || !all_stay || settings.admin.state_bytes > 0) return;
-  Author author(plan, kStateTimes);
-  plan.mutable_knobs()->set_frame_bytes_max(kLargeFileBytes / 2);
-  v1::Operation& write = author.Order(v1::Operation::SET, author.During(5, 40));
-  write.set_path("/oversized");
-  write.set_bytes(kLargeFileBytes / 2);
-}
-
 // The other cell of the same name loses replicas, too.
 void StrikeStrangers(const Settings& settings, v1::Plan& plan) {
   if (!plan.maintenance() || !HasStranger(plan)) return;
@@ -517,7 +501,6 @@ void AddOperator(const Settings& settings, v1::Plan& plan) {
   AddRiskyRemoval(settings, plan);
   AddLargeFiles(settings, plan);
   AddLargeReads(settings, plan);
-  AddOversizedWrite(settings, plan);
   StrikeStrangers(settings, plan);
   SpareClientsUntilFounded(plan);
   if (plan.operators() == 0 || settings.mixed) return;

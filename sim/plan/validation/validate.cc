@@ -67,7 +67,6 @@ void CheckKnobs(const v1::Knobs& knobs, Complaints& bad) {
   bad.Need(knobs.zk_memory_bytes() == 0 || knobs.zk_memory_bytes() >= 1'024, "knobs.zk_memory_bytes", "is below 1,024");
   const uint32_t all_memory = knobs.zk_all_memory_bytes();
   bad.Need(all_memory == 0 || all_memory >= 1'024, "knobs.zk_all_memory_bytes", "is below 1,024");
-  bad.Need(knobs.frame_bytes_max() == 0 || knobs.frame_bytes_max() >= 4'096, "knobs.frame_bytes_max", "is below 4,096");
   bad.Need(knobs.rho_ppm() >= 0 && knobs.rho_ppm() <= kDriftMax, "knobs.rho_ppm", knobs.rho_ppm(), " is not in 0..", kDriftMax);
   const bool both = knobs.election_min_ns() > 0 && knobs.heartbeat_ns() > 0;
   bad.Need(!both || knobs.heartbeat_ns() < knobs.election_min_ns() / 2, "knobs.heartbeat_ns",

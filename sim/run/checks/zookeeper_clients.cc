@@ -92,7 +92,7 @@ void ZooKeeperClients::AfterStep(const ProcessStep& step) {
     if (event.command != v1::ZOOKEEPER && event.command != v1::CLOSE_SESSION) continue;
     v1::Command command;
     command.ParseFromString(std::string(view.log->At(event.index).payload()));
-    checker_.Applied(view.cell->PositionOf(event.index), command, (view.cell->features() & v1::FEATURE_ZOOKEEPER_EXTRAS) != 0);
+    checker_.Applied(view.cell->PositionOf(event.index), command);
     any = true;
   }
   applied_ = view.applied;

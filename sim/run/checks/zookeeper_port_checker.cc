@@ -18,15 +18,10 @@ constexpr size_t kZkPortWordBytes = 4;           // The size of a four-letter wo
 constexpr size_t kZkPortFrameLengthBytes = 4;    // Each frame begins with its length.
 constexpr size_t kZkGreetingBytes = 20;          // The response to a handshake has named the timeout and the session by then.
 constexpr uint64_t kZkLinkBytesPerSegment = 16;  // What a segment with data takes of a link's window, besides the data.
-// Without FEATURE_ZOOKEEPER_EXTRAS, a session's timeout stays within these bounds, whatever the settings are.
-constexpr Duration kZkTimeoutWithoutExtrasMin = 4 * kSecond;
-constexpr Duration kZkTimeoutWithoutExtrasMax = 40 * kSecond;
 // A relay may drop its clients when it has not heard the leader for so many of the shortest election timeouts.
 constexpr int kZkRelayPatienceInTimeouts = 4;
 // A simulated client may exceed a memory limit that is below this one.
 constexpr uint64_t kZkAmpleMemoryBytes = 1 << 20;
-
-bool HasZkExtras(const ProcessStep& step) { return (step.server->cell->features() & v1::FEATURE_ZOOKEEPER_EXTRAS) != 0; }
 
 // Returns true if the server may close the connection after this request, which is not the handshake.
 bool MayEndZkConnection(std::string_view frame) {
@@ -55,7 +50,7 @@ void ZooKeeperPortChecker::AfterStep(const ProcessStep& step) {
   const auto* const up = std::get_if<ConnUp>(&step.input);
   if (up != nullptr && up->zookeeper) conversations_[{up->conn}] = {};
   if (const auto* const down = std::get_if<ConnDown>(&step.input)) Forget(down->conn);
-  if (const auto* const segment = step.Received<v1::ZkSegment>()) Received(step, step.received.conn, *segment);
+  if (const auto* const segment = step.Received<v1::ZkSegment>()) Received(step.received.conn, *segment);
   const bool sent_segment = FollowEffects(step);
   // Only a step that sends a segment has to settle what is owed, because a replica that is about to halt ignores its inputs.
   if (sent_segment && owed_ != 0) {
@@ -93,7 +88,7 @@ bool ZooKeeperPortChecker::FollowEffects(const ProcessStep& step) {
 
 // ---- segments that arrive
 
-void ZooKeeperPortChecker::Received(const ProcessStep& step, ConnId conn, const v1::ZkSegment& segment) {
+void ZooKeeperPortChecker::Received(ConnId conn, const v1::ZkSegment& segment) {
   if (segment.open()) conversations_[{conn, segment.stream()}] = {};
   Conversation* const conversation = Find(KeyOf(conn, segment));
   if (conversation == nullptr) {
@@ -111,16 +106,16 @@ void ZooKeeperPortChecker::Received(const ProcessStep& step, ConnId conn, const 
   const bool from_master = IsDialled(conn);
   if (from_master) return;
   conversation->unread -= std::min<uint64_t>(conversation->unread, segment.consumed());
-  if (!conversation->relay) TakeFrames(step, *conversation, segment.data());
+  if (!conversation->relay) TakeFrames(*conversation, segment.data());
 }
 
-void ZooKeeperPortChecker::TakeFrames(const ProcessStep& step, Conversation& conversation, const std::string& data) {
+void ZooKeeperPortChecker::TakeFrames(Conversation& conversation, const std::string& data) {
   conversation.requests.append(data);
   zk::JuteReader in(conversation.requests);
   size_t taken = 0;
   for (std::string_view frame = in.Text(); in.ok(); frame = in.Text()) {
     if (conversation.asked == 0) {
-      TakeHandshake(step, conversation, frame);
+      TakeHandshake(conversation, frame);
     } else if (MayEndZkConnection(frame)) {
       conversation.may_end = true;
     }
@@ -129,13 +124,12 @@ void ZooKeeperPortChecker::TakeFrames(const ProcessStep& step, Conversation& con
   conversation.requests.erase(0, taken);
 }
 
-void ZooKeeperPortChecker::TakeHandshake(const ProcessStep& step, Conversation& conversation, std::string_view frame) {
+void ZooKeeperPortChecker::TakeHandshake(Conversation& conversation, std::string_view frame) {
   zk::JuteReader in(frame);
   in.Int();   // The version of the protocol.
   in.Long();  // The latest zxid that the client has seen.
   conversation.asked = in.Int() * kMillisecond;
   conversation.session = SessionId(static_cast<uint64_t>(in.Long()));
-  conversation.had_extras = HasZkExtras(step);
   // A session has one connection, so this handshake ends the others. Handshakes that are still waiting may be taken in any order,
   // so one of them may also end this connection.
   for (auto& [key, other] : conversations_) {
@@ -205,9 +199,7 @@ void ZooKeeperPortChecker::CheckGreeting(const ProcessStep& step, Conversation& 
   conversation.term = step.server->term;
   const Duration allowed = std::clamp(conversation.asked, options_.timeout_min, options_.timeout_max);
   step.Judged("zk.session");
-  // Either timeout is right if the cell has got the extras between the handshake and its response.
-  if (HasZkExtras(step) && granted == allowed) return;
-  if (!conversation.had_extras && granted == std::clamp(allowed, kZkTimeoutWithoutExtrasMin, kZkTimeoutWithoutExtrasMax)) return;
+  if (granted == allowed) return;
   step.Report("zk.session", "grants a timeout of " + TimeText(granted) + " for one of " + TimeText(conversation.asked));
 }
 

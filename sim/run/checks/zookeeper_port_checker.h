@@ -50,7 +50,6 @@ class ZooKeeperPortChecker {
     std::string requests;     // The bytes of the client's incomplete frame.
     std::string greeting;     // The first bytes of the responses, which answer the handshake.
     Duration asked = 0;       // The timeout in the client's handshake. 0 until the handshake has arrived.
-    bool had_extras = false;  // The cell had FEATURE_ZOOKEEPER_EXTRAS when the handshake arrived.
     SessionId session;        // The session that the handshake names, and later the one that its response names.
     Term term;                // The term in which the stream was first relayed, or got its session. None until then.
     ConnId relay;             // The link on which this replica relays the stream. None if it does not.
@@ -65,10 +64,10 @@ class ZooKeeperPortChecker {
 
   // Follows the effects of the step in their order. Returns true if the step has sent a ZooKeeper segment.
   bool FollowEffects(const ProcessStep& step);
-  void Received(const ProcessStep& step, ConnId conn, const v1::ZkSegment& segment);
+  void Received(ConnId conn, const v1::ZkSegment& segment);
   // Adds `data` to the client's bytes, and takes each frame that is now complete.
-  void TakeFrames(const ProcessStep& step, Conversation& conversation, const std::string& data);
-  void TakeHandshake(const ProcessStep& step, Conversation& conversation, std::string_view frame);
+  void TakeFrames(Conversation& conversation, const std::string& data);
+  void TakeHandshake(Conversation& conversation, std::string_view frame);
   void Sent(const ProcessStep& step, ConnId conn, const v1::ZkSegment& segment);
   // Counts `bytes` of data that are sent on `conn`, if that is a link with a window.
   void CheckLinkWindow(const ProcessStep& step, ConnId conn, size_t bytes);

@@ -30,10 +30,7 @@ void CallChecker::Called(ProcessId client, const Call& made, std::string_view pa
   const v1::Command& command = *made.command;
   ++Of(client).open;
   if (command.kind() == v1::ACQUIRE && !command.try_only()) return;
-  constexpr size_t kAroundCommand = 2 << 10;  // in a frame
-  const uint32_t frame = world_.plan().knobs().frame_bytes_max();
-  const bool oversized = frame != 0 && command.ByteSizeLong() + kAroundCommand > frame;
-  Of(client).calls.push_back({made.call, command.kind(), std::string(path), oversized});
+  Of(client).calls.push_back({made.call, command.kind(), std::string(path)});
 }
 
 void CallChecker::Answered(ProcessId client, CallId call) {
@@ -135,14 +132,6 @@ bool CallChecker::HasWay(ProcessId client, ProcessId leader, Time since) const {
   return true;
 }
 
-// A leader learns a member's release from its handshake.
-bool CallChecker::AreAllUpgraded(ProcessId leader, Time since) const {
-  const replica::ServerView& view = *ServerAt(world_, leader);
-  const auto is_heard = [&](const v1::Member& member) { return health_.Since(member.id() - 1, leader) <= since; };
-  const auto& members = view.configuration->members();
-  return view.cell->features() != 0 && std::all_of(members.begin(), members.end(), is_heard);
-}
-
 void CallChecker::JudgeZooKeeper(CheckerIndex checker, ProcessId client, ProcessId leader, Duration opening_wait) {
   const auto* const node = static_cast<const ClientNode*>(world_.NodeOf(client));
   const CallId awaited(node == nullptr ? 0 : node->AwaitedZooKeeperResponse(world_.ClockOf(client).ToLocal(world_.now())));
@@ -152,10 +141,9 @@ void CallChecker::JudgeZooKeeper(CheckerIndex checker, ProcessId client, Process
     wait = {awaited, world_.now()};
     return;
   }
-  const bool enabled = (master.cell->features() & v1::FEATURE_ZOOKEEPER) != 0;
-  if (!enabled || !HasWay(client, leader, wait.since)) {
+  if (!HasWay(client, leader, wait.since)) {
     wait = {awaited, world_.now()};
-    return reporter_->NotJudged(checker, enabled ? kWithoutWay : "the cell does not serve ZooKeeper's clients yet");
+    return reporter_->NotJudged(checker, kWithoutWay);
   }
   const TightLimits limits = LimitsOf(world_.plan());
   const bool recovers = master.phase != replica::Phase::kServing;
@@ -195,7 +183,7 @@ std::optional<CallChecker::Unanswered> CallChecker::OldestOf(ProcessId client) {
   const client::ClientView* const view = ClientAt(world_, client);
   if (view == nullptr) return std::nullopt;
   for (const client::CallView& call : view->ListCalls()) {
-    if (call.stage == client::CallView::kIssued) return Unanswered{CallId(UINT64_MAX), call.command->kind(), "", false};
+    if (call.stage == client::CallView::kIssued) return Unanswered{CallId(UINT64_MAX), call.command->kind(), ""};
   }
   return std::nullopt;
 }
@@ -224,10 +212,9 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
     wait = anew;
     return;
   }
-  const bool has_way = HasWay(client, leader, wait.since);
-  if (!has_way || (oldest->oversized && !AreAllUpgraded(leader, wait.since))) {
+  if (!HasWay(client, leader, wait.since)) {
     wait = anew;
-    return reporter_->NotJudged(checker, has_way ? "the call may be too large for a member of an earlier release" : kWithoutWay);
+    return reporter_->NotJudged(checker, kWithoutWay);
   }
   const replica::ServerView& master = *ServerAt(world_, leader);
   wait.lease = std::max(wait.lease, WaitForLeases(client, master));

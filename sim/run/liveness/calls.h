@@ -63,7 +63,6 @@ class CallChecker {
     CallId id;
     v1::CommandKind kind;
     std::string path;
-    bool oversized;  // for the frames of the earliest release
   };
   struct Client {
     std::deque<Unanswered> calls;  // oldest first; without those that wait for a lock, which takes as long as its holder likes
@@ -76,7 +75,6 @@ class CallChecker {
 
   Client& Of(ProcessId client) { return clients_[client - world_.replicas()]; }
   bool HasWay(ProcessId client, ProcessId leader, Time since) const;
-  bool AreAllUpgraded(ProcessId leader, Time since) const;
   void JudgeGrants(CheckerIndex checker, ProcessId client);
   std::optional<Unanswered> OldestOf(ProcessId client);
   Duration WaitForLeases(ProcessId client, const replica::ServerView& master);

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "core/cell/cell.h"
+#include "sim/base/releases.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/regions.h"
 #include "sim/run/nodes.h"
@@ -13,10 +14,6 @@ namespace bramah::sim {
 namespace {
 
 constexpr int kGrowsBelow = 7;  // members
-// The features that a cell records, stated again from the papers.
-constexpr uint64_t kCellFeatures = v1::FEATURE_PATHS | v1::FEATURE_MEMBERS | v1::FEATURE_SECRETS | v1::FEATURE_OPERATORS |
-                                   v1::FEATURE_READS | v1::FEATURE_LOCKS | v1::FEATURE_LEASES | v1::FEATURE_ZOOKEEPER |
-                                   v1::FEATURE_ZOOKEEPER_EXTRAS;
 
 v1::Command ChangeOf(uint32_t joins, const std::string& endpoint, uint32_t leaves) {
   v1::Command order;
@@ -109,7 +106,7 @@ std::optional<Obstacle> Maintenance::Happened(Time at, absl::Span<const CoreEven
 
 std::optional<Obstacle> Maintenance::FindSwitchedOff() const {
   const replica::ServerView& master = *MasterOf(world_);
-  if ((kCellFeatures & ~master.cell->features()) != 0)
+  if ((kSimulatedFeatures & ~master.cell->features()) != 0)
     return Obstacle{kMaintenance, "the cell lacks a feature that all members know"};
   if (master.transferring) return Obstacle{kMaintenance, "the master is still transferring leadership"};
   if (!master.lets_cache) return Obstacle{kMaintenance, "the master grants no cache leases"};

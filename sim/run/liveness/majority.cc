@@ -83,8 +83,7 @@ std::optional<std::string> MajorityChecker::Look(bool may_found) {
                       silent ? "no election begins" : absl::StrCat(kElectionsMax, " elections have failed"));
 }
 
-// A replica can be elected by the members that it knows, if their logs are no newer than its own. An order to remove a member
-// that was not upgraded shuts it out at once, by the features that the configuration requires [D-66].
+// A replica can be elected by the members that it knows, if their logs are no newer than its own.
 std::vector<ProcessId> MajorityChecker::FindMajority(Time since, bool may_found) const {
   const auto log_of = [this](ProcessId id) {
     const raft::Log& log = *ServerAt(world_, id)->log;
@@ -98,8 +97,7 @@ std::vector<ProcessId> MajorityChecker::FindMajority(Time since, bool may_found)
     for (const v1::Member& member : configuration.members()) {
       const ProcessId id = member.id() - 1;
       if (member.seat() == v1::SEAT_LEARNER || member.endpoint() != world_.EndpointAt(id)) continue;
-      if (health_.Since(id, candidate) > since || log_of(id) > log_of(candidate)) continue;
-      if ((configuration.features() & ~static_cast<const ServerNode*>(world_.NodeOf(id))->features()) == 0) voters.push_back(id);
+      if (health_.Since(id, candidate) <= since && log_of(id) <= log_of(candidate)) voters.push_back(id);
     }
     if (std::vector<ProcessId> found = FindClique(voters, candidate, since); !found.empty()) return found;
   }

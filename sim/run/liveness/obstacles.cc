@@ -101,7 +101,6 @@ std::optional<Obstacle> FindSessionObstacle(const World& world, const LiveSessio
 }
 
 std::optional<Obstacle> FindZooKeeperObstacle(const World& world) {
-  if (MayLackZooKeeper(world)) return std::nullopt;
   std::set<SessionId> wanted;
   for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
     const auto* const client = static_cast<const ClientNode*>(world.NodeOf(id));
@@ -164,12 +163,6 @@ const replica::ServerView* MasterOf(const World& world) {
 
 bool IsAbandonedLearner(const World& world, const v1::Member& member) {
   return world.plan().pods() && member.seat() == v1::SEAT_LEARNER && world.GoneForGood(member.id() - 1);
-}
-
-bool MayLackZooKeeper(const World& world) {
-  const replica::ServerView& master = *MasterOf(world);
-  const bool all_run = static_cast<int>(MembersOf(world).size()) == master.configuration->members_size();
-  return !all_run && (master.cell->features() & v1::FEATURE_ZOOKEEPER) == 0;
 }
 
 void LiveSessions::Applied(const CoreEvent& event) {

@@ -58,9 +58,6 @@ const replica::ServerView* MasterOf(const World& world);
 // Returns whether `member` is a learner whose pod has lost its volume again. The simulated watcher ends with the faults, so only
 // the maintenance withdraws it.
 bool IsAbandonedLearner(const World& world, const v1::Member& member);
-// Returns whether a member that is gone may never have said which features it has, so that the cell cannot serve ZooKeeper's
-// clients [D-66]. REQUIRES: there is a master.
-bool MayLackZooKeeper(const World& world);
 
 // Nothing if a master serves, every live application got its answers and is done, all live replicas have applied the same, only
 // live clients have sessions, and whoever watches a node was told of its latest state [EV-02, EV-05].

@@ -197,7 +197,6 @@ bool LivenessPhase::AwaitOpening() {
 }
 
 void LivenessPhase::CountSettled() {
-  if (MayLackZooKeeper(world_)) reporter_->NotJudged("liveness.drain", "the cell may not serve ZooKeeper's clients");
   for (const v1::Member& member : MasterOf(world_)->configuration->members()) {
     if (IsAbandonedLearner(world_, member)) reporter_->NotJudged("liveness.progress", "a learner's pod has lost its volume");
   }

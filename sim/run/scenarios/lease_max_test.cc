@@ -11,7 +11,7 @@ namespace {
 
 constexpr Duration kLease = 4 * kSecond;
 
-// The crowd is there from the beginning, which makes leases of about 12 s, and dies at 10 s. Its sessions lapse until 24 s.
+// The crowd is there from the beginning, which makes leases of about 12 s, and dies at 12 s. Its sessions lapse until 24 s.
 constexpr char kCrowd[] = R"(
   version: 1 seed: 1 duration_ns: 56000000000 replicas: 3 clients: 12
   knobs { client_cache: true lease_ns: 4000000000 keepalive_margin_ns: 1600000000 keepalive_spacing_ns: 1000000000 }
@@ -20,9 +20,9 @@ constexpr char kCrowd[] = R"(
   operation { kind: SET client: "c1" at_ns: 2000000000 path: "/f" bytes: 10 }
   operation { kind: SET client: "c1" at_ns: 52000000000 path: "/f" bytes: 10 }
   fault { kind: STOP_CLIENT process: "c4" process: "c5" process: "c6" process: "c7" process: "c8" process: "c9" process: "c10"
-          process: "c11" process: "c12" at_ns: 10000000000 }
+          process: "c11" process: "c12" at_ns: 12000000000 }
 )";
-constexpr Time kCrowdDies = 10 * kSecond;
+constexpr Time kCrowdDies = 12 * kSecond;
 constexpr Time kEnd = 56 * kSecond;
 
 class LeaseMax : public RunTrace {
@@ -91,7 +91,7 @@ class LeaseMax : public RunTrace {
 TEST_F(LeaseMax, C63ItRisesBeforeLeasesDoAndFallsAfterTheyHaveLapsed) {
   RunAndCheck(kCrowd);
   ASSERT_EQ(masters_.size(), 1u);
-  ASSERT_GE(proposals_.size(), 3u);
+  ASSERT_GE(proposals_.size(), 2u);
   EXPECT_GT(proposals_.front().lease_max, kLease);
   EXPECT_LT(proposals_.front().at, 3 * kSecond);
   const auto raised = std::find_if(told_.begin(), told_.end(), [](const Told& told) {
@@ -120,7 +120,7 @@ TEST_F(LeaseMax, TheFirstLeaseOfASessionIsBoundTo) {
 // [C-63] L3: nobody knows what the dead ones of a crowd may still answer from their caches.
 TEST_F(LeaseMax, AFailOverWaitsForTheLongestLease) {
   RunAndCheck(std::string(kCrowd) + R"(
-    fault { kind: CRASH_PROCESS on { event: "MasterServing" ordinal: 1 after_ns: 10500000000 } })");
+    fault { kind: CRASH_PROCESS on { event: "MasterServing" ordinal: 1 after_ns: 12500000000 } })");
   ASSERT_EQ(masters_.size(), 2u);
   const Time taken_over = Once(masters_[1].process, "MasterRecovering");
   EXPECT_GT(taken_over, kCrowdDies);

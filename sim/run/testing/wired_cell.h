@@ -28,11 +28,8 @@ class WiredCell {
   // Called after every step of any node; `client` is its number, or -1 for the server.
   using Look = std::function<void(int client, Effects& effects)>;
 
-  // `features`: bits of v1::Feature that the replica knows.
-  WiredCell(const std::vector<client::ClientConfig>& clients, Look look, uint64_t features = ~uint64_t{0},
-            const std::string& name = "local")
+  WiredCell(const std::vector<client::ClientConfig>& clients, Look look, const std::string& name = "local")
       : look_(std::move(look)) {
-    config_.features = features;
     config_.cell = name;
     v1::Member& member = *config_.bootstrap.add_members();
     member.set_id(1);
@@ -64,14 +61,13 @@ class WiredCell {
     const std::unique_ptr<Node> node = std::move(clients_[static_cast<size_t>(client)]);
     if (node->link.at_client) StepServer(ConnDown{node->link.at_server, CloseReason::kPeerClosed});
   }
-  // The replica's process dies and starts again, so there will be a new master. `features`: as above.
-  void Restart(uint64_t features) {
+  // The replica's process dies and starts again, so there will be a new master.
+  void Restart() {
     std::map<int, ConnId> broken;
     for (size_t i = 0; i < clients_.size(); ++i) {
       if (clients_[i] != nullptr && clients_[i]->link.at_client)
         broken[static_cast<int>(i)] = std::exchange(clients_[i]->link, Link()).at_client;
     }
-    config_.features = features;
     Start();  // A holder dials again at once, so the new replica has to be there.
     for (const auto& [client, conn] : broken) StepClient(client, ConnDown{conn, CloseReason::kPeerClosed});
   }
@@ -82,7 +78,7 @@ class WiredCell {
     std::destroy_at(&out_);
     std::construct_at(&out_);
     measure();
-    Restart(config_.features);
+    Restart();
   }
   // When the first timer is due.
   Time NextTimer() const {

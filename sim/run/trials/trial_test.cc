@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/api/features.h"
 #include "core/cell/cell.h"
 #include "core/replica/server.h"
 #include "sim/run/trials/directory_trial.h"
@@ -31,6 +32,7 @@ class TrialOfFollower : public testing::Test {
     hello.set_role(v1::Hello::PEER);
     hello.set_cell(config_.cell);
     hello.set_member(2);
+    hello.set_features(kFeatures);
     Step(ConnUp{kFromLeader, &hello});
     Commit(v1::NEW_EPOCH);
     for (int i = 0; i < 12; ++i) Commit(v1::EXPIRE_LOCK_DELAYS);

@@ -15,7 +15,7 @@ struct DetailedEntry {
   std::string name;
   bool directory = false;
   uint64_t size = 0;
-  std::string read_acl;   // empty: the master is of a release that does not tell
+  std::string read_acl;
   uint64_t checksum = 0;  // 0 unless `read_acl` is the directory's
 };
 

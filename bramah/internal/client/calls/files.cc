@@ -16,35 +16,6 @@
 namespace bramah {
 namespace {
 
-// A program that has read what it wanted may end the session at once, and the cell need not close the handle by itself then.
-constexpr Duration kHandleLingers = 10 * kMillisecond;
-
-// A cell that is being upgraded may not know a command with a path: then the node is opened, and the command done through that.
-void AskOpened(const std::shared_ptr<SessionLink>& link, v1::Command command, const std::string& name, size_t parents,
-               Deadline until, const SessionLink::Answered& answered) {
-  const bool reads = IsReadByPath(command.kind());
-  v1::Command open = CommandOf(v1::OPEN);
-  open.set_path(command.path());
-  open.set_open_flags(reads ? 0 : v1::OPEN_WRITE | command.open_flags());
-  open.set_contents(command.contents());
-  command.set_kind(ActOf(command.kind()));
-  command.clear_path();
-  command.clear_open_flags();
-  OpenNode(link, open, name, parents, until, [=](const absl::StatusOr<std::shared_ptr<OpenHandle>>& opened) mutable {
-    if (!opened.ok()) return answered(opened.status());
-    if ((*opened)->created && command.kind() == v1::SET_CONTENTS) {
-      v1::Outcome made;
-      made.set_content_generation((*opened)->generation);
-      return answered(made);
-    }
-    command.set_handle((*opened)->id);
-    link->Ask(command, name, until, [answered, reads, handle = *opened](const OutcomeView& outcome) {
-      if (reads) handle->link->After(kHandleLingers, [handle] {});
-      answered(outcome);
-    });
-  });
-}
-
 // Without a session the cell is known only once it has answered.
 template <class T, class Read>
 Pending<T> LookStale(const std::shared_ptr<SessionLink>& link, v1::Command look, std::string_view path, uint64_t* as_of,
@@ -78,12 +49,12 @@ Pending<T> Look(const std::shared_ptr<SessionLink>& link, v1::CommandKind questi
   if (options.stale) return LookStale<T>(link, std::move(look), path, options.as_of, read);
   const auto promise = PromiseOf<T>(link);
   if (link->order().idle()) {
-    ReadByPath(link, std::move(look), std::string(path), link->Until(), Keeping(promise, read));
+    link->Ask(look, std::string(path), link->Until(), Keeping(promise, read));
     return Pending<T>(promise);
   }
   InTurn(link, {look.path()}, CallOrder::Access::kRead, promise,
-         [=, name = std::string(path), until = link->Until()](const CallOrder::Turn& turn) mutable {
-           ReadByPath(link, std::move(look), name, until, Ending(link, turn, Keeping(promise, read)));
+         [=, name = std::string(path), until = link->Until()](const CallOrder::Turn& turn) {
+           link->Ask(look, name, until, Ending(link, turn, Keeping(promise, read)));
          });  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function owns it
   return Pending<T>(promise);
 }
@@ -96,30 +67,6 @@ std::optional<absl::StatusOr<T>> PeekAt(const std::shared_ptr<SessionLink>& link
   return Peek(*link, {.kind = kind, .path = name->path}, path, read);
 }
 
-void ChangeByPath(const std::shared_ptr<SessionLink>& link, const v1::Command& change, std::string name, size_t parents,
-                  Deadline until, SessionLink::Answered answered) {
-  if (link->Serves(change.kind())) return AskCreating(link, change, std::move(name), parents, until, std::move(answered));
-  AskCreating(link, change, name, parents, until, [=](const OutcomeView& done) {
-    if (absl::IsUnimplemented(done.status())) return AskOpened(link, change, name, parents, until, answered);
-    answered(done);
-  });
-}
-
-// By a guard, which every release honours: a master of an earlier one would ignore the comparison of a Delete.
-void RemoveIfAt(const std::shared_ptr<OpenHandle>& handle, uint64_t generation, Deadline until,
-                const std::function<void(const absl::Status&)>& done) {
-  v1::Command batch = CommandOf(v1::BATCH);
-  v1::Command& guard = *batch.add_guards() = CommandOf(v1::GUARD, handle->id);
-  guard.set_compare(true);
-  guard.set_generation(generation);
-  *batch.add_parts() = CommandOf(v1::DELETE, handle->id);
-  handle->link->AskRaw(batch, handle->name, until, [done, handle](const OutcomeView& heard) {
-    handle->Close();
-    if (!heard.ok()) return done(heard.status());
-    done(StatusOf(heard->code() == v1::GUARD_FAILED ? v1::GENERATION_MISMATCH : heard->code(), handle->name));
-  });
-}
-
 template <class T, class Read>
 Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command&& change, std::string_view path, Read read,
                     size_t parents = 0) {
@@ -128,30 +75,13 @@ Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command&& chan
   using enum CallOrder::Access;
   const auto access = change.kind() == v1::ADD_AT ? kAdd : change.kind() == v1::DELETE_AT ? kRemove : kChange;
   auto start = [=, name = std::string(path), until = link->Until()](const auto& turn, const v1::Command& command) mutable {
-    ChangeByPath(link, command, std::move(name), parents, until, Ending(link, turn, Keeping(promise, read)));
+    AskCreating(link, command, std::move(name), parents, until, Ending(link, turn, Keeping(promise, read)));
   };  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function owns it
   InTurn(link, {change.path()}, access, promise, std::move(start), change);
   return Pending<T>(promise);
 }
 
 }  // namespace
-
-void ReadByPath(const std::shared_ptr<SessionLink>& link, v1::Command&& read, std::string name, Deadline until,
-                SessionLink::Answered answered) {
-  if (link->Serves(read.kind())) return link->Ask(read, std::move(name), until, std::move(answered));
-  if (!link->reads_by_path()) return AskOpened(link, std::move(read), name, 0, until, answered);
-  auto on_heard = [link = link, name, until, kind = read.kind(), with_stat = read.with_stat(),
-                   answered = std::move(answered)](const OutcomeView& heard) {
-    if (!heard.ok() || heard->code() == v1::OK) return answered(heard);
-    if (heard->code() != v1::UNSUPPORTED) return answered(StatusOf(heard->code(), name, ActOf(kind)));
-    link->AvoidReadsByPath();
-    v1::Command again = CommandOf(kind);
-    again.set_with_stat(with_stat);
-    again.set_path(ParseGlobalName(name)->path);
-    AskOpened(link, std::move(again), name, 0, until, answered);
-  };
-  link->AskRaw(read, std::move(name), until, std::move(on_heard));
-}
 
 Pending<std::vector<Entry>> ListAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const ReadOptions& options) {
   return Look<std::vector<Entry>>(link, v1::READ_DIR_AT, path, options, EntriesOf);
@@ -248,20 +178,10 @@ absl::Status Session::RemoveIf(std::string_view path, uint64_t generation) {
 }
 
 Pending<void> Session::RemoveIfAsync(std::string_view path, uint64_t generation) {
-  v1::Command open = CommandOf(v1::OPEN);
-  if (const absl::Status status = Prepare(link_, path, &open); !status.ok()) return Failed<void>(link_, status);
-  open.set_open_flags(v1::OPEN_WRITE);
-  const auto promise = PromiseOf<void>(link_);
-  const Deadline until = link_->Until();
-  const auto start = [=, link = link_, name = std::string(path)](const CallOrder::Turn& turn) {
-    const auto done = Ending(link, turn, [promise](const absl::Status& status) { promise.Set(status); });
-    OpenNode(link, open, name, 0, until, [=](const absl::StatusOr<std::shared_ptr<OpenHandle>>& opened) {
-      if (!opened.ok() || promise.done()) return done(opened.status());
-      RemoveIfAt(*opened, generation, until, done);
-    });
-  };
-  InTurn(link_, {open.path()}, CallOrder::Access::kChange, promise, start);
-  return Pending<void>(promise);
+  v1::Command remove = CommandOf(v1::DELETE_AT);
+  remove.set_compare(true);
+  remove.set_generation(generation);
+  return ChangeAt<void>(link_, std::move(remove), path, Done);
 }
 
 }  // namespace bramah

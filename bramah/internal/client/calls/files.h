@@ -13,11 +13,6 @@
 
 namespace bramah {
 
-// `read`: GET_CONTENTS_AT, GET_STAT_AT or READ_DIR_AT, with its path. In a cell that does not know these the node is opened
-// instead.
-void ReadByPath(const std::shared_ptr<SessionLink>& link, v1::Command&& read, std::string name, Deadline until,
-                SessionLink::Answered answered);
-
 Pending<std::vector<Entry>> ListAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const ReadOptions& options = {});
 Pending<void> RemoveAt(const std::shared_ptr<SessionLink>& link, std::string_view path);
 // Commits a batch of one change. The result is the generation that it wrote, or 0.

@@ -12,9 +12,6 @@
 namespace bramah {
 namespace {
 
-// A cell of an earlier release does not tell when a lock is released.
-constexpr Duration kLeaderPoll = 1 * kSecond;
-
 // A status is copied, because the callback may run on another thread.
 template <class Facts>
 void TellLatest(Callbacks& callbacks, const std::function<void(const absl::StatusOr<Facts>&)>& tell,
@@ -73,15 +70,11 @@ void NodeFollower::Open(const std::string& path) {
   v1::Command open = CommandOf(v1::OPEN);
   open.set_path(path);
   const bool file = path == path_ && subject_ != Subject::kDirectory;
-  const uint32_t releases = file && subject_ == Subject::kLeader && observes_ ? v1::EVENT_LOCK_RELEASED : 0;
+  const uint32_t releases = file && subject_ == Subject::kLeader ? v1::EVENT_LOCK_RELEASED : 0;
   open.set_events(v1::EVENT_HANDLE_INVALID | (file ? v1::EVENT_CONTENTS : v1::EVENT_CHILDREN) | releases);
-  if (observes_) open.set_open_flags(v1::OPEN_OBSERVE);
-  link_->Ask(open, name_, kInBackground, [self = shared_from_this(), path](const OutcomeView& opened) {
-    const bool again = absl::IsUnimplemented(opened.status()) && self->observes_;
-    if (!again) return self->OnOpened(path, opened);
-    self->observes_ = false;
-    self->Open(path);
-  });
+  open.set_open_flags(v1::OPEN_OBSERVE);
+  link_->Ask(open, name_, kInBackground,
+             [self = shared_from_this(), path](const OutcomeView& opened) { self->OnOpened(path, opened); });
 }
 
 void NodeFollower::OnOpened(const std::string& path, const OutcomeView& opened) {
@@ -113,16 +106,6 @@ void NodeFollower::Watch(const std::string& path, uint64_t handle) {
   } else {
     Search();  // what is below may have been made before it was watched
   }
-  if (path == path_ && subject_ == Subject::kLeader && !observes_) Poll(handle);
-}
-
-void NodeFollower::Poll(uint64_t handle) {
-  link_->After(kLeaderPoll, [weak = weak_from_this(), handle] {
-    const std::shared_ptr<NodeFollower> self = weak.lock();
-    if (self == nullptr || self->handle_ != handle) return;
-    self->Read();
-    self->Poll(handle);
-  });
 }
 
 void NodeFollower::OnEvent(const CoreEvent& event) {

@@ -50,7 +50,6 @@ class NodeFollower : public std::enable_shared_from_this<NodeFollower> {
   void OnEvent(const CoreEvent& event);
   void Read();
   void TellLag();
-  void Poll(uint64_t handle);
   void OnRead(uint64_t handle, const OutcomeView& read);
   // A status other than kNotFound is the last word.
   void Say(const OutcomeView& found);
@@ -58,11 +57,10 @@ class NodeFollower : public std::enable_shared_from_this<NodeFollower> {
   const std::shared_ptr<SessionLink> link_;
   const Subject subject_;
   const std::string name_;
-  std::string path_;      // within the cell
-  bool observes_ = true;  // the cell knows handles that keep no node; false before its upgrade
-  Tell tell_;             // null: ended
-  std::string watched_;   // where
-  uint64_t handle_ = 0;   // there; 0: nowhere
+  std::string path_;     // within the cell
+  Tell tell_;            // null: ended
+  std::string watched_;  // where
+  uint64_t handle_ = 0;  // there; 0: nowhere
   bool searching_ = false;
   bool reading_ = false;
   bool search_again_ = false;  // something has changed since the search that is under way began

@@ -102,12 +102,11 @@ void TreeFollower::RecheckNext() {
     list.set_with_stat(true);
     if (!Prepare(link_, NameOf(directory), &list).ok()) continue;
     ++rechecking_;
-    ReadByPath(link_, std::move(list), NameOf(directory), kInBackground,
-               [self = shared_from_this(), directory](const auto& heard) {
-                 --self->rechecking_;
-                 self->OnRechecked(directory, heard);
-                 self->RecheckNext();
-               });
+    link_->Ask(list, NameOf(directory), kInBackground, [self = shared_from_this(), directory](const auto& heard) {
+      --self->rechecking_;
+      self->OnRechecked(directory, heard);
+      self->RecheckNext();
+    });
   }
 }
 
@@ -226,7 +225,7 @@ void TreeFollower::Read(const std::string& name) {
     self->link_->Run([self, name, version, kept] { self->OnRead(name, version, kept); });
   };
   if (!named.ok()) return done(named);
-  ReadByPath(link_, std::move(read), NameOf(name), kInBackground, done);
+  link_->Ask(read, NameOf(name), kInBackground, done);
 }
 
 // Another instance than the listed one waits for its own listing.

@@ -120,9 +120,9 @@ void RequestLimitChecker::CheckShare(const ProcessStep& step, const v1::Command&
 }
 
 void RequestLimitChecker::CheckRequest(const ProcessStep& step, ConnId stream, const v1::Command& command) {
-  bool sends_farewell = false;
-  step.ForEachSent<v1::Farewell>([&sends_farewell](ConnId, const v1::Farewell&) { sends_farewell = true; });
-  if (sends_farewell) return;
+  bool dismisses_sender = false;
+  step.ForEachSent<v1::Farewell>([&](ConnId to, const v1::Farewell&) { dismisses_sender |= to == ConnOf(step.input); });
+  if (dismisses_sender) return;
   // A channel counts only while the proxy's connection that carries it is open.
   const auto principal = principals_.find(stream);
   if (principal == principals_.end() || !principals_.contains(ConnOf(step.input))) return;
