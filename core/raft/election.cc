@@ -248,11 +248,12 @@ void Raft::BecomeLeader(Context& ctx) {
   confirmed_round_ = round_;
   confirmed_at_ = ctx.now;
   authority_until_ = 0;
-  term_start_ = log_.last().Next();
   ctx.out.probes().Reach(PROBE(kElectionWon));
   ctx.out.Event(CoreEvent::kBecameLeader).term = term_;
   // The first entry of a cell is its configuration: from then on the log says who the members are.
   if (log_.last() == LogIndex()) Propose(ctx, EntryKind::kConfiguration, configuration().SerializeAsString());
+  // The members do not change before NEW_EPOCH is committed, because any later entry would make it name the cell [D-62].
+  term_start_ = log_.last().Next();
   Propose(ctx, EntryKind::kCommand, options_.new_epoch);
   StartRound(ctx);
 }

@@ -181,7 +181,7 @@ class Raft {
   Time ClusterTime(Time now) const;
   // From which local instant on an entry that is proposed carries at least this cluster time [L6]. REQUIRES: this replica leads.
   Time WhenClusterTime(Time cluster_time) const;
-  // First index of this leader's term: entries before it were committed by predecessors.
+  // The index of this leader's NEW_EPOCH. Only the configuration of a new cell precedes it in the leader's term.
   LogIndex term_start() const { return term_start_; }
 
  private:

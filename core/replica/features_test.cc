@@ -50,6 +50,17 @@ TEST(Features, TheBaselineIsThereWhenTheMasterServesThoughAMemberWasNeverHeard) 
   EXPECT_EQ(server.Call(conn, PutOf(server.Create(conn, 1), 1)).outcome().code(), v1::OK);
 }
 
+// A restarted replica takes any entry after the first NEW_EPOCH for a proof that this one is committed, and names its cell by it.
+TEST(Features, NothingFollowsTheFirstNewEpochUntilThatIsCommitted) {
+  LoneServer server(3);
+  server.Run(kMillisecond);
+  server.StoreUpTo(LogIndex(1));
+  server.Follow({}, ReplicaId(2));
+  server.RunUntil([&] { return server.view().applied == LogIndex(1); });
+  server.Run(kSecond);
+  EXPECT_EQ(server.view().log->last(), LogIndex(2));
+}
+
 // A master of release 0.6 that had never heard the third member left a session in a cell without features.
 TEST(Features, AWriteOfAnInheritedSessionWaitsForTheBaseline) {
   LoneServer server(3);
