@@ -66,6 +66,7 @@ struct FakeCell {
         result.endpoint = endpoint;
         result.reachable = at.contains(endpoint);
         if (result.reachable) result.reply = at.at(endpoint).status;
+        result.lacks_baseline = endpoint == too_old;
         if (refusals.contains(endpoint)) result.refusal = refusals.at(endpoint);
       }
       return results;
@@ -74,6 +75,7 @@ struct FakeCell {
 
   std::map<std::string, ReplicaMetrics> at;  // what runs, by endpoint
   std::map<std::string, std::string> refusals;
+  std::string too_old;                       // the endpoint of a replica without the baseline
   std::vector<std::string> asked = {"h:2"};  // the user knows one follower
 };
 
@@ -130,6 +132,7 @@ const BrokenCell kBrokenCells[] = {
        c.refusals["h:2"] = "revoked; issue another";
      },
      "no replica can be queried: revoked", "refused", "", ""},
+    {"a release is too old", [](FakeCell& c) { c.too_old = "h:3"; }, "old_release", "(old_release)", "", ""},
     {"two histories", [](FakeCell& c) { c.third().set_conflict_index(9); }, "history_conflict", "", "", ""},
     {"a revocation is missing",
      [](FakeCell& c) {

@@ -125,6 +125,11 @@ class Surveyor {
       if (!text.has_value() && unlisted) {  // it was down when the cell removed it, or has never been added
         text = {"not_a_member", {"is not a member of the cell", "stop it, or see 'bramah members add'"}};
       }
+      if (row.lacks_baseline) {  // That explains whatever else it reports.
+        text = {"old_release",
+                {"runs release 0.4 or earlier, which today's replicas, proxies and clients refuse",
+                 "upgrade it; see \"A cell of 0.4 or earlier\" in docs/upgrades.md"}};
+      }
       if (text.has_value())
         survey.problems.push_back(
             {text->code, {"replica " + std::to_string(id) + " " + text->problem.cause, text->problem.remedy}});

@@ -21,7 +21,7 @@ const char* const kBatchGrammar =
     "  else                  apply the following lines if a guard is false\n"
     "Empty lines and lines that begin with # are ignored.\n\n"
     "A PATH ends at the first space. Quote a PATH that contains spaces as in a shell: '/ls/local/my file', \"...\", or\n"
-    "$'...' with \\n and \\t. Nothing is expanded. A VALUE is the literal rest of the line, including quotes:\n"
+    "$'...' with \\n, \\t and \\xHH. Nothing is expanded. A VALUE is the literal rest of the line, including quotes:\n"
     "put /ls/local/a \"x\" writes three characters. Only after a quoted PATH can the VALUE be quoted too; its quotes are\n"
     "then removed, and it can contain line breaks. Ambiguous input is rejected: a backslash before a space, a tab in a\n"
     "PATH, or 'put /ls/local/my file new' when a file named 'my file' exists.\n\n"

@@ -35,7 +35,8 @@ std::string WhyRefused(const CoreEvent& event) {
     case v1::OLDER_DIRECTORY:
       return failed + "one side's directory is an older copy that lacks later votes or writes; see 'bramah members replace'";
     case v1::WAS_REMOVED: return failed + "one side has left the cell; stop it, and remove its directory";
-    case v1::UNSUPPORTED: return failed + "one side runs a release that is too old for this cell; upgrade it";
+    case v1::UNSUPPORTED:
+      return failed + "one side's release is too old; compare the versions in 'bramah status', and upgrade the older";
     default:
       return failed +
              "configuration mismatch; check that --cell, --id and --members agree, unless a replacement at the same address is "
@@ -58,7 +59,8 @@ const char* ActionOf(v1::CommandKind kind) {
 std::string PrincipalOf(const CoreEvent& event) { return "principal '" + Escaped(std::string(event.text)) + "'"; }
 
 std::string StandingOf(const CoreEvent& event) {
-  const std::string other = "replica " + std::to_string(event.replica.value());
+  // After a restart, a replica no longer knows which other one has claimed it.
+  const std::string other = event.replica ? "replica " + std::to_string(event.replica.value()) : "another replica";
   switch (event.reason) {
     case v1::STANDING_REMOVED:
       return "this replica was removed from the cell and neither votes nor serves; stop it, and remove its directory";

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "asio/io_context.hpp"
+#include "core/api/features.h"
 #include "core/wire/frame.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/query/visitor.h"
@@ -96,6 +97,7 @@ class Asker : public ConnectionOwner {
     ReplicaStatus& answer = queries_[conn.value() - 1].answer;
     answer.process_id = hello.process_id();
     answer.cell = hello.cell();
+    answer.lacks_baseline = !HasBaseline(hello.features());
     v1::StatusRequest request;
     request.set_id(conn.value());
     const auto from = events_from_.find(endpoints_[queries_[conn.value() - 1].endpoint]);

@@ -19,6 +19,7 @@ struct ReplicaStatus {
   bool reachable = false;  // answered in time; otherwise the rest is unset
   uint64_t process_id = 0;
   std::string cell;
+  bool lacks_baseline = false;  // its release is too old for this program [D-63]
   v1::StatusReply reply;
   std::string refusal;  // why it did not answer, if it said so: cause, "; " and what to do
   bool speaks_no_tls = false;  // it was asked with TLS and responded in plaintext; `refusal` says so too
