@@ -32,7 +32,6 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="tools/mutants", description=__doc__)
     parser.add_argument("ids", nargs="*", metavar="ID", help="the mutants to build and hunt, or their folders (default: all)")
     parser.add_argument("--out", type=Path, metavar="DIR", help="write DIR/mutants.jsonl, for 'bramah sim report DIR'")
-    parser.add_argument("--brief", action="store_true", help=argparse.SUPPRESS)  # accepted for scripts written against 0.3
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument("--keep", action="store_true", help=f"record the killing seeds in {KILLS}")
     mode.add_argument("--sole", action="store_true", help="ignore the target checker, to see whether another reports the bug")
