@@ -212,7 +212,7 @@ void Client::State::Introduce(Effects& out) {
   BRAMAH_CHECK(connection.up());
   introduced = connection.up();
   cache_lease.Forget();
-  stale.AskCell(connection.cell().id);
+  stale.Ask({connection.cell_id(), connection.incarnation()});
   stale.Resend(now, introduced, out);  // before the replica says that it is not the master, and is left
   // The KeepAlive before other calls: everything else depends on it.
   session.Transmit(now, introduced, out);
@@ -406,8 +406,7 @@ void Client::State::OnCreateReply(const v1::CreateSessionReply& reply, Effects& 
   if (serves && !connection.RecordCell(now, reply.cell_id(), Epoch(reply.epoch()), out)) return;
   switch (session.OnCreateReply(now, reply)) {
     case Verdict::kGranted:
-      stale.OnSession(connection.cell().id, session.epoch());
-      stale.AskCell(reply.cell_id());  // The list may have shown the id of the cell before a restore.
+      stale.Ask({reply.cell_id(), static_cast<uint32_t>(reply.epoch() >> 48)});  // A greeting may lack both.
       connection.LearnCellId(reply.cell_id());
       return Granted(before, INT64_MIN, out);
     case Verdict::kNotMaster:

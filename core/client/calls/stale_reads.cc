@@ -42,7 +42,7 @@ void StaleReads::Send(uint64_t id, const Read& read, ConnId conn, Effects& out) 
   v1::Request& request = out.Send<v1::Request>(conn);
   request.set_id(id);
   request.set_stale(true);
-  request.set_applied_at_least(seen_);
+  request.set_applied_at_least(Seen());
   *request.mutable_command() = read.command;
 }
 
@@ -61,7 +61,7 @@ bool StaleReads::OnReply(ConnId conn, const v1::Reply& reply, Effects& out) {
   const auto at = reads_.find(reply.id());
   if (at == reads_.end()) return true;  // answered since
   if (reply.outcome().code() == v1::UNAVAILABLE || reply.outcome().code() == v1::NOT_MASTER) return false;
-  if (reply.applied_index() == 0 || reply.applied_index() < seen_) return true;
+  if (reply.applied_index() == 0 || reply.applied_index() < Seen()) return true;
   Saw(reply.applied_index());
   const bool page = at->second.command.kind() == v1::READ_DIR && reply.outcome().code() == v1::OK;
   page ? OnPage(conn, at, reply.outcome(), out) : Answer(at, reply.outcome(), out);
@@ -92,22 +92,20 @@ void StaleReads::Refuse(Reads::iterator at, v1::Code code, Effects& out) {
   reads_.erase(at);
 }
 
-void StaleReads::Saw(uint64_t applied_index) { seen_ = std::max(seen_, applied_index); }
-
-void StaleReads::AskCell(uint64_t id) {
-  if (id == 0 || id == cell_) return;
-  if (cell_ != 0) seen_ = incarnation_ = 0;
-  cell_ = id;
+bool StaleReads::AsksAnotherLog() const {
+  const auto differ = [](uint64_t a, uint64_t b) { return a != 0 && b != 0 && a != b; };
+  return differ(asked_.cell_id, shown_by_.cell_id) || differ(asked_.incarnation, shown_by_.incarnation);
 }
 
-// A restored replica greets without a cell id until its first election.
-void StaleReads::OnSession(uint64_t cell_id, Epoch epoch) {
-  const uint64_t incarnation = epoch.value() >> 48;
-  const uint64_t before = std::exchange(incarnation_, incarnation);
-  const bool other_cell = before != 0 ? before != incarnation : cell_ != 0 && cell_id == 0;
-  if (!other_cell) return;
-  seen_ = 0;
-  cell_ = cell_id;
+void StaleReads::Saw(uint64_t applied_index) {
+  if (applied_index == 0) return;
+  if (AsksAnotherLog()) {
+    shown_by_ = {};
+    seen_ = 0;
+  }
+  if (asked_.cell_id != 0) shown_by_.cell_id = asked_.cell_id;
+  if (asked_.incarnation != 0) shown_by_.incarnation = asked_.incarnation;
+  seen_ = std::max(seen_, applied_index);
 }
 
 void StaleReads::GiveUp(v1::Code code, Effects& out) {

@@ -17,6 +17,12 @@ namespace bramah::client {
 
 class StaleReads {
  public:
+  // Whose log an index belongs to. A field is 0 if the server has not said it.
+  struct Source {
+    uint64_t cell_id = 0;
+    uint32_t incarnation = 0;
+  };
+
   explicit StaleReads(const ClientConfig* config) : config_(config) {}
 
   // Whether a call is one of these.
@@ -32,12 +38,10 @@ class StaleReads {
   void Retry(Time now, ConnId conn, Effects& out);
   // `conn`: where it came from. False: this replica cannot answer, another may. REQUIRES: IsId(reply.id()).
   bool OnReply(ConnId conn, const v1::Reply& reply, Effects& out);
-  // Some answer showed the state after this entry.
+  // An answer of the present source showed the state after this entry; 0: it showed none.
   void Saw(uint64_t applied_index);
-  // Whom is asked from now on. What was seen of another cell says nothing about this one.
-  void AskCell(uint64_t id);
-  // A master of `epoch` has created a session, on a connection that was greeted with `cell_id`; 0: with none.
-  void OnSession(uint64_t cell_id, Epoch epoch);
+  // The source of all answers from now on.
+  void Ask(Source source) { asked_ = source; }
   // Answers all with `code`.
   void GiveUp(v1::Code code, Effects& out);
 
@@ -53,6 +57,9 @@ class StaleReads {
     Listing listing;         // READ_DIR: the names so far
   };
   using Reads = std::map<uint64_t, Read>;  // by id
+  // What was seen of another cell, or before a restore, says nothing about the log that is asked now.
+  bool AsksAnotherLog() const;
+  uint64_t Seen() const { return AsksAnotherLog() ? 0 : seen_; }
   void Send(uint64_t id, const Read& read, ConnId conn, Effects& out) const;
   void OnPage(ConnId conn, Reads::iterator at, const v1::Outcome& page, Effects& out);
   // REQUIRES: seen_ is the entry that it shows.
@@ -62,9 +69,9 @@ class StaleReads {
   const ClientConfig* config_;
   Reads reads_;
   uint64_t last_id_ = kMark;
-  uint64_t cell_ = 0;               // id of the cell that was asked last; 0: none, or not known
-  uint64_t incarnation_ = 0;        // of that cell, by the latest session; 0: not known
-  uint64_t seen_ = 0;               // highest entry of it that any answer showed
+  Source asked_;
+  Source shown_by_;    // the source of the latest answer
+  uint64_t seen_ = 0;  // highest entry of its log that any answer showed
   Time retry_at_ = kNever;
 };
 

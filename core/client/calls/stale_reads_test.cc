@@ -1,4 +1,6 @@
 // Reads that any replica may answer.
+#include "core/client/calls/stale_reads.h"
+
 #include <gtest/gtest.h>
 
 #include <string>
@@ -77,6 +79,54 @@ TEST(StaleReads, ShowWhatTheSessionHasSeen) {
   h.Deliver(kept);
   h.Call(Stale());
   EXPECT_EQ(h.Last<v1::Request>().applied_at_least(), 60u);
+}
+
+// The client has seen entry 90 of incarnation 1. Then a server of incarnation 2 greets it.
+class StaleReadsAfterRestore : public testing::Test {
+ protected:
+  StaleReadsAfterRestore() {
+    reads_.Ask({.cell_id = 7, .incarnation = 1});
+    reads_.Saw(90);
+    reads_.Ask({.incarnation = 2});
+  }
+
+  // Returns the index that the next request demands.
+  uint64_t Demanded() {
+    Effects out;
+    reads_.Accept(0, ConnId(1), CallId(1), Stale(), out);
+    const Effects::SendOp& sent = out.send(out.ops().front());
+    return Message{sent.kind, sent.body}.As<v1::Request>()->applied_at_least();
+  }
+
+  ClientConfig config_;
+  StaleReads reads_{&config_};
+};
+
+TEST_F(StaleReadsAfterRestore, DemandNothingThatTheEarlierIncarnationHasShown) { EXPECT_EQ(Demanded(), 0u); }
+
+TEST_F(StaleReadsAfterRestore, KeepWhatTheNewOneHasShownWhenTheyLearnItsId) {
+  reads_.Saw(40);
+  reads_.Ask({.cell_id = 8, .incarnation = 2});
+  EXPECT_EQ(Demanded(), 40u);
+}
+
+TEST_F(StaleReadsAfterRestore, ForgetNothingForAGreetingAlone) {
+  reads_.Saw(0);
+  reads_.Ask({.cell_id = 7, .incarnation = 1});
+  EXPECT_EQ(Demanded(), 90u);
+}
+
+TEST(StaleReads, DoNotGoBackWhenASessionOpensInARestoredCell) {
+  Harness h;
+  h.epoch = uint64_t{2} << 48 | 1;
+  h.Call(Stale());
+  h.Call(v1::OPEN_SESSION);
+  h.Accept();
+  h.Deliver(Answer(h, 40));
+  h.Deliver(h.Created());
+  ASSERT_EQ(h.client.view().state, SessionState::kActive);
+  h.Call(Stale());
+  EXPECT_EQ(h.Last<v1::Request>().applied_at_least(), 40u);
 }
 
 TEST(StaleReads, AReplicaThatIsBehindIsLeftForAnother) {

@@ -91,6 +91,8 @@ class Connection {
   // Which it is, as far as that is known.
   CellIdentity cell() const { return pinned_ ? cell_ : survey_.cell(); }
   uint64_t cell_id() const { return pinned_ ? cell_.id : peer_cell_.id; }
+  // That of the present peer's greeting; 0: it has named none.
+  uint32_t incarnation() const { return peer_incarnation_; }
   // The master has named the id, which its greeting may have lacked.
   void LearnCellId(uint64_t id) { peer_cell_.id = peer_cell_.id == 0 ? id : peer_cell_.id; }
   // Whether PinCell was called since ChooseCell.
