@@ -137,7 +137,9 @@ void Program::Audit(bool suspects) {
   if (!waits) allowed_ -= kAuditEvery;
   if (suspects && !undone.empty()) {
     const std::string_view checker = sim::TakeChecker(undone, "library.converges");
-    world_.reporter->Report(checker, world_.now(), absl::StrCat(program_.client(), " awaits nothing, but ", undone));
+    const auto number = static_cast<uint32_t>(std::stoul(program_.client().substr(1)));
+    world_.reporter->Report(checker, world_.now(), absl::StrCat(program_.client(), " awaits nothing, but ", undone),
+                            {sim::Subject::ForkedSession(number)});
   }
   suspects = !suspects && !undone.empty();
   host_.After(suspects ? kAuditAgain : kAuditEvery, [this, suspects] { Audit(suspects); });

@@ -205,8 +205,8 @@ void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration a
   if (plan_.pods()) world_.SetEndpoint(founder, chosen.endpoint);
   checkers_.MistakeMade(founder, Mistake::kNone);
   const std::vector<FileOp> ops = backup::Restore(from, chosen, Draw(plan_.seed(), Stream::kRestore, founder, 0));
-  world_.TellRestored(from.cell);
   checkers_.Restored(world_.now(), from, chosen, ops, at_once_after != 0);
+  world_.TellRestored(from.cell);
   world_.ReplaceDisk(founder, DiskAfter(ops), /*lost=*/false);
   const uint32_t pods = pods_.Restored(founder);
   for (ProcessId other = 1; other < pods; ++other) EmptyDirectory(other, down_for);

@@ -59,6 +59,7 @@ void ExpiryChecker::AfterStep(const ProcessStep& step) {
   if (master_.has_value()) {
     master_->lease_max = std::max(master_->lease_max, view.lease_max);
     NoteWaits(step);
+    NoteDueWork(step);
     NoteInput(step);
     step.ForEachEffect([&](const Transmission& sent) { NoteSent(step, sent); },
                        [&](const CoreEvent& event) { NoteEvent(step, event); });
@@ -72,11 +73,12 @@ void ExpiryChecker::AfterStep(const ProcessStep& step) {
 }
 
 // Timers fire in order. Once a timer that was due after `next_scan` has fired, the master has had its turn for all that was due
-// by then. The scan at the beginning of the mastership records the inherited sessions.
+// by then, unless it has left some of that for its next step. The scan at the beginning of the mastership records the inherited
+// sessions.
 bool ExpiryChecker::IsScanDue(const ProcessStep& step) const {
   if (step.local == master_->began) return true;
   const auto* const timer = std::get_if<TimerFired>(&step.input);
-  return timer != nullptr && step.local - timer->late > master_->next_scan;
+  return timer != nullptr && step.local - timer->late > master_->next_scan && !master_->has_due_work;
 }
 
 ExpiryChecker::Session& ExpiryChecker::UpdatedSession(const ProcessStep& step, SessionId id) {
@@ -126,6 +128,15 @@ void ExpiryChecker::NoteWaits(const ProcessStep& step) {
   if (relay != nullptr && step.local > master_->began) note(relay->renewal().waited_ns(), step.received.conn);
   // A busy master may have been sending a burst of events, during which it serves no ZooKeeper request [L13].
   if (busy_) master_->zookeeper_late_return = step.local;
+}
+
+void ExpiryChecker::NoteDueWork(const ProcessStep& step) {
+  const auto* const fired = std::get_if<TimerFired>(&step.input);
+  if (fired != nullptr && fired->timer == TimerId::kSessions) master_->has_due_work = false;
+  for (const Effects::Ref ref : step.effects.ops()) {
+    if (ref.op != Effects::Op::kArm || step.effects.timer(ref).timer != TimerId::kSessions) continue;
+    master_->has_due_work = step.effects.timer(ref).at <= step.local;
+  }
 }
 
 void ExpiryChecker::NoteInput(const ProcessStep& step) {

@@ -109,6 +109,7 @@ class ExpiryChecker {
     Time native_late_return = kBeforeAll;     // When a native session last reconnected near the end of its lease.
     Time zookeeper_late_return = kBeforeAll;  // The same for a ZooKeeper session, or when the processor was last busy.
     Duration lease_max = 0;                   // The largest bound on leases that the master has had.
+    bool has_due_work = false;                // The master has set its timer for sessions to a time that has passed.
     std::vector<Wait> waits = {};             // The waits so far, in the order of their ends.
     std::map<SessionId, Session> sessions = {};
     std::map<uint64_t, Parking> parkings = {};    // All parkings so far, by number.
@@ -126,6 +127,7 @@ class ExpiryChecker {
   void NoteEndOfParking(const ProcessStep& step, const v1::Relay& relay);
   void NoteClientMessage(const ProcessStep& step, bool through_proxy);
   // These functions record the step's effects.
+  void NoteDueWork(const ProcessStep& step);
   void NoteSent(const ProcessStep& step, const Transmission& sent);
   void NoteSentToProxy(const ProcessStep& step, ConnId proxy, const v1::Relay& relay);
   void NoteRenewal(const ProcessStep& step, const Transmission& sent, const v1::KeepAliveReply& reply);

@@ -44,6 +44,14 @@ TEST_F(ExpiryCheckerTest, ASilentSessionEndsWithItsLease) {
   EXPECT_EQ(RunTo(13 * kSecond), "session.dead_ends");
 }
 
+TEST_F(ExpiryCheckerTest, AMasterMayFinishItsDueWorkFirst) {
+  RunTo(12 * kSecond);
+  out().Arm(TimerId::kSessions, now_);
+  EXPECT_EQ(RunTo(13 * kSecond), "");
+  out().Arm(TimerId::kSessions, 20 * kSecond);
+  EXPECT_EQ(RunTo(14 * kSecond), "session.dead_ends");
+}
+
 TEST_F(ExpiryCheckerTest, AProxysLeaseKeepsAParkedSessionOnlyUntilItsChannelCloses) {
   v1::Relay& parks = out().Send<v1::Relay>(ConnId(4));
   parks.set_channel(3);

@@ -172,6 +172,7 @@ std::set<std::string> AddressChecker::ForbiddenEndpoints(ProcessId process, cons
 void AddressChecker::CheckRelocated(ProcessId process, const ProcessStep& step) {
   const auto check = [&](const std::vector<std::string>& endpoints, const char* verb) {
     if (endpoints.empty()) return;
+    if (step.Has(CoreEvent::kMembersChanged)) return step.NotJudged("operator.relocated", "the members change during the step");
     step.Judged("operator.relocated");
     const std::set<std::string> forbidden = ForbiddenEndpoints(process, *step.server->configuration);
     const auto used = std::ranges::find_first_of(endpoints, forbidden);

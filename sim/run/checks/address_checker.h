@@ -14,9 +14,10 @@
 //
 // The first three are checked only in plans with the matching field of AddressSettings: `strangers_come_later`, `seed_list` and
 // `resolver_fails`. A dial is not judged for name.last_address once its name has led to another server for a minute, because that
-// cannot be told from a replacement. The checker silently accepts the dials of a process that knows no members yet, the dials of
-// ZooKeeper relays, the queries with which a replica looks for itself, and what a replica does that is not in its own
-// configuration, unless it is a copy.
+// cannot be told from a replacement. A step that changes the members is not judged for operator.relocated, because it may act on
+// either list. The checker silently accepts the dials of a process that knows no members yet, the dials of ZooKeeper relays, the
+// queries with which a replica looks for itself, and what a replica does that is not in its own configuration, unless it is a
+// copy.
 #ifndef BRAMAH_SIM_RUN_CHECKS_ADDRESS_CHECKER_H_
 #define BRAMAH_SIM_RUN_CHECKS_ADDRESS_CHECKER_H_
 

@@ -139,6 +139,16 @@ TEST_F(AddressCheckerTest, AReplicaThatIsElsewhereUsesNoRecordedAddressThatItsLi
   EXPECT_THAT(ReplicaDials("old19"), testing::StartsWith("operator.relocated: "));
 }
 
+TEST_F(AddressCheckerTest, AStepThatChangesTheMembersMayActOnTheFormerOnes) {
+  settings_.moves = server_.ready = true;
+  recorded_ = nodes_.ConfigOf(kR1).bootstrap;
+  recorded_.mutable_members(0)->set_endpoint("old1");
+  recorded_.mutable_members(1)->set_endpoint("old2");
+  out_.Event(CoreEvent::kMembersChanged);
+  EXPECT_EQ(ReplicaDials("old2"), "");
+  EXPECT_THAT(ReplicaDials("old2"), testing::HasSubstr("dials old2"));
+}
+
 TEST_F(AddressCheckerTest, ACopyDialsNoReplicaOfItsOriginal) {
   for (const std::string endpoint : {"s2", "r2"}) {
     out_.Connect(ConnId(1), endpoint).set_dialled(2);

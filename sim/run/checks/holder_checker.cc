@@ -33,6 +33,12 @@ Duration ShortestLeaseOfHolders(const v1::Plan& plan) {
   return chosen == 0 ? lease : std::min(lease, chosen);
 }
 
+// A master renews no lease before it has committed an entry of its own, which a full disk may prevent.
+bool HasBegun(const replica::ServerView& master) {
+  if (master.phase == replica::Phase::kServing) return true;
+  return master.log->Knows(master.commit) && master.log->TermAt(master.commit) == master.term;
+}
+
 }  // namespace
 
 HolderChecker::HolderChecker(const World& world, Reporter* reporter)
@@ -103,7 +109,7 @@ void HolderChecker::AfterReplicaStep(ProcessId replica, const ProcessStep& step)
   const bool is_master = view.phase != replica::Phase::kNone;
   const bool had_leader_lease = replica == master_ && authority_until_ != 0;
   if (!is_master && !had_leader_lease) return;
-  const Time authority_until = is_master && !view.hands_over ? view.authority_until : 0;
+  const Time authority_until = is_master && !view.hands_over && HasBegun(view) ? view.authority_until : 0;
   const bool lapsed = step.local >= std::min(authority_until, authority_until_);
   const bool master_changed = replica != master_ || view.epoch != epoch_;
   master_ = replica;

@@ -9,9 +9,9 @@
 // command.
 //
 // A holder is disturbed when a fault begins or ends; when it, a proxy or a replica starts, stops, resumes or is overloaded; when
-// the master changes or its leader lease lapses; and when a KeepAlive, a ping or a proxy's message is lost or late. An outage
-// lasts from the first to the last disturbance since rule 1 was last judged. The time that the client then takes to find the
-// master is no part of the outage.
+// the master changes, has committed nothing yet, or its leader lease lapses; and when a KeepAlive, a ping or a proxy's message is
+// lost or late. An outage lasts from the first to the last disturbance since rule 1 was last judged. The time that the client
+// then takes to find the master is no part of the outage.
 //
 // Rule 1 is not judged until the holder has been renewed twice since a disturbance, nor in the first sixteenth of a lease after
 // the grant. Rule 2 is not judged unless rule 1 was judged before the outage, nor if many of the client's endpoints do not lead

@@ -159,10 +159,13 @@ void CheckerSuite::CheckReplica(ProcessId process, const ProcessStep& step) {
   if (record_ != nullptr && (serves_fork || begins_restored)) record_(*view.cell, v1::Command());
 }
 
+void CheckerSuite::ExcuseSessionOfFork(Time at, uint32_t client, const client::ClientView& view) {
+  grants_.ReliesOnFork(at, client, view.state == client::SessionState::kActive && checkers_.IsOfReplacedFork(view.session));
+}
+
 void CheckerSuite::CheckClient(const ClientNode& node, const ProcessStep& step) {
   const client::ClientView& own = *step.client;
-  const bool relies_on_fork = own.state == client::SessionState::kActive && checkers_.IsOfReplacedFork(own.session);
-  grants_.ReliesOnFork(step.at, step.number, relies_on_fork);
+  ExcuseSessionOfFork(step.at, step.number, own);
   checkers_.AfterClientStep(step.at, step.number, own, step.effects);
   if (node.proxy() == nullptr) return;
   // The proxy's cache is checked as if it were that of a client with an active session.
@@ -302,7 +305,12 @@ void CheckerSuite::FileMissed(Time at, ProcessId process, const FileOp& op) {
                     world_->NameOf(process) + " uses " + FileName(op.file) + ", which it has removed or never created");
 }
 
-void CheckerSuite::Restored(Time, const cell::Cell& from) {
+void CheckerSuite::Restored(Time at, const cell::Cell& from) {
+  // A program is audited between the steps of its client.
+  for (ProcessId client = world_->replicas(); client < world_->processes(); ++client) {
+    const client::ClientView* const view = ClientAt(*world_, client);
+    if (view != nullptr) ExcuseSessionOfFork(at, NameOf(client).number, *view);
+  }
   zookeeper_->Restored(from);
   replay_.Restored();
   restored_ = true;

@@ -115,6 +115,8 @@ class CheckerSuite final : public Observer {
   bool HasForeignCheckers(ProcessName name) const { return name.kind == ProcessName::kForeign && foreign_ != nullptr; }
   // Makes the calls 1 to 3 of the list above.
   void CheckReplica(ProcessId process, const ProcessStep& step);
+  // Grants or revokes the excuse of a client whose session belongs to a fork that a restore has replaced.
+  void ExcuseSessionOfFork(Time at, uint32_t client, const client::ClientView& view);
   // Passes the step of a client to Checkers, and once more for the cache of its proxy if it runs one.
   void CheckClient(const ClientNode& node, const ProcessStep& step);
   // Makes the calls 5 and 6.
