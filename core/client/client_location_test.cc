@@ -356,6 +356,21 @@ TEST(ClientLocation, WaitsInAProxysQueueWithoutAWordUntilTheNoticesEnd) {
   }
 }
 
+// [D-122]
+TEST(ClientLocation, RepeatsAQueuedKeepAliveAfterTheTimeThatTheProxyAsksFor) {
+  Harness h;
+  h.OpenSession();
+  const v1::KeepAlive queued = h.Last<v1::KeepAlive>();
+  const int sent = h.Count<v1::KeepAlive>();
+  h.Run(6 * kSecond);
+  TellToWait(h, 5 * kSecond);
+  h.Run(5 * kSecond - kMillisecond);
+  EXPECT_EQ(h.Count<v1::KeepAlive>(), sent);
+  h.Run(kMillisecond);
+  EXPECT_EQ(h.Count<v1::KeepAlive>(), sent + 1);
+  EXPECT_EQ(h.Last<v1::KeepAlive>().nonce(), queued.nonce());
+}
+
 TEST(ClientLocation, AHolderDoesNotWaitInAProxysQueue) {
   Harness h;
   h.OpenSession();

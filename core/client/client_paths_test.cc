@@ -128,6 +128,16 @@ TEST(ClientPaths, AReadWaitsForEarlierChangesAtAboveOrBelowItsPath) {
   EXPECT_EQ(h.Requests(v1::GET_STAT_AT).size(), 4u);
 }
 
+TEST(ClientPaths, AReadDoesNotWaitForAnAcquireThatTheMasterHasQueued) {
+  Harness h;
+  h.OpenSession();
+  const CallId acquire = h.Acquire(h.OpenHandle("/d/f"));
+  for (const char* path : {"/d/f", "/d"}) h.Call(AtPath(v1::GET_STAT_AT, path));
+  h.Reply(h.Requests(v1::ACQUIRE).at(0), v1::QUEUED);
+  EXPECT_FALSE(h.Answered(acquire));
+  EXPECT_EQ(h.Requests(v1::GET_STAT_AT).size(), 2u);
+}
+
 TEST(ClientPaths, AReadIsCachedUntilItsNodeOrItsAclFileChanges) {
   constexpr uint64_t kNode = 77;
   constexpr uint64_t kAclFile = 78;

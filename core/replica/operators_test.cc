@@ -153,6 +153,16 @@ TEST(RestoredCell, ServesNobodyWhileLeasesOfTheOldOneMayLast) {
   EXPECT_GE(server.now() - elected, kWait - kSecond);
 }
 
+TEST(RestoredCell, ServesAsSoonAsLeasesOfTheOldOneHaveEnded) {
+  constexpr Duration kWait = 60 * kSecond;
+  LoneServer server(3, true, [](ServerConfig& config) { config.bootstrap.set_opens_at_ns(kWait); });
+  server.Follow();
+  server.RunUntil([&] { return server.view().phase == Phase::kRecovering; });
+  const Time elected = server.now();
+  server.RunUntil([&] { return server.view().phase == Phase::kServing; });
+  EXPECT_LE(server.now() - elected, kWait + 2 * kSecond);
+}
+
 TEST(RestoredCell, ReportsHowLongZooKeeperClientsStillWait) {
   LoneServer server(1, true, [](ServerConfig& config) {
     config.bootstrap.set_opens_at_ns(60 * kSecond);

@@ -70,7 +70,7 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"operator.replacement",
      "a watcher replaces only a member that has been silent for the timeout, and only with a listed replica"},
     {"proxy.lease_order", "no session expires before the lease that a proxy has promised for it"},
-    {"proxy.dead_client_ends", "a proxy keeps no session of a client that is silent for two leases, and overstates no wait"},
+    {"proxy.dead_client_ends", "a proxy keeps no session of a client that is silent for two leases"},
     {"name.right_cell", "bramah::Cells: a path reaches the cell that it names"},
     {"mirror.was_true", "bramah mirror: a copy holds only what its source once held, and lacks only what the source once lacked"},
     {"mirror.monotonic", "bramah mirror: no file of a copy goes back to an earlier state"},

@@ -234,6 +234,17 @@ TEST_F(LeasesTest, NothingIsDueForAKeepAliveThatWaitsForAProof) {
 }
 
 // [C-64, L3]
+TEST_F(LeasesTest, AKeepAliveOnANewConnectionWaitsForNoProofOfTheOldOne) {
+  OpenIntroduced();
+  leases_.Find(session_)->conn = ConnId(2);
+  leases_.Receive(0, session_, Ask(1));
+  leases_.SetProving(session_, true);
+  leases_.HangUp(session_, ConnId(2));
+  leases_.Find(session_)->conn = ConnId(4);
+  leases_.Receive(8 * kSecond, session_, Ask(1));
+  EXPECT_EQ(leases_.NextDue(), 8 * kSecond);
+}
+
 TEST_F(LeasesTest, EverySessionBeginsWithAWholeLease) {
   leases_.Open(100, SessionId(1));
   leases_.Open(100, SessionId(2));

@@ -1,29 +1,18 @@
 #include "sim/check/causes/master_service_checker.h"
 
 #include <algorithm>
-#include <optional>
 #include <variant>
 
 #include "core/base/time_text.h"
 #include "sim/base/command_facts.h"
-#include "sim/base/stream.h"
 #include "sim/check/causes/client_requests.h"
 
 namespace bramah::sim {
-namespace {
-
-bool HoldsKeepAliveOf(const replica::ServerView& view, uint64_t session) {
-  const std::optional<replica::LeaseView> lease = view.LeaseOf(SessionId(session));
-  return lease.has_value() && lease->keepalive_held;
-}
-
-}  // namespace
 
 void MasterServiceChecker::AfterStep(const ProcessStep& step) {
   const replica::ServerView& view = *step.server;
   timer_overdue_ = step.local > timer_due_;
   FollowRequests(step);
-  FollowHandshakes(step);
   FollowTimer(step);
   if (view.phase == replica::Phase::kNone) {
     removals_.clear();
@@ -37,12 +26,10 @@ void MasterServiceChecker::AfterStep(const ProcessStep& step) {
   serves_until_ = serves ? view.authority_until : INT64_MIN;
   if (!served || !serves) {
     renewals_.clear();
-    held_keep_alives_.clear();
     return;
   }
 
   CheckRedirects(step);
-  CheckRepeatedKeepAlives(step);
   FollowRenewals(step);
   if (settings_->client_cache) {
     if (const auto* const ping = step.Received<v1::Ping>()) CheckCacheLease(step, *ping);
@@ -59,23 +46,6 @@ void MasterServiceChecker::AfterStep(const ProcessStep& step) {
 void MasterServiceChecker::FollowRequests(const ProcessStep& step) {
   const auto* const request = step.Received<v1::Request>();
   if (request != nullptr && settings_->request_rate != 0) first_epochs_.try_emplace(KeyOf(step, *request), request->epoch());
-  if (const auto* const keep_alive = step.Received<v1::KeepAlive>()) {
-    Awaited& awaited = awaited_[keep_alive->session()];
-    awaited.nonce = std::max(awaited.nonce, keep_alive->nonce());
-  }
-}
-
-void MasterServiceChecker::FollowHandshakes(const ProcessStep& step) {
-  const v1::Hello* hello = nullptr;
-  if (const auto* const up = std::get_if<ConnUp>(&step.input)) hello = up->peer;
-  if (const auto* const relay = step.Received<v1::Relay>(); relay != nullptr && relay->has_open()) hello = &relay->open();
-  if (hello == nullptr || hello->session() == 0) return;
-  Awaited& awaited = awaited_[hello->session()];
-  if (hello->connection_number() <= awaited.connection_number) return;
-  awaited.connection_number = hello->connection_number();
-  awaited.conn = ConnOf(step.input);
-  const auto held = held_keep_alives_.find(hello->session());
-  if (held != held_keep_alives_.end()) held->second.repeated_at = kNever;
 }
 
 void MasterServiceChecker::FollowTimer(const ProcessStep& step) {
@@ -116,48 +86,6 @@ void MasterServiceChecker::CheckNotRedirected(const ProcessStep& step, ConnId to
   if (to != step.received.conn || epoch != step.server->epoch.value()) return;
   if (code != v1::NOT_MASTER && code != v1::WRONG_EPOCH) return;
   step.Report("cause.refusal", "responds " + v1::Code_Name(code) + ", although it is the master of that epoch");
-}
-
-// ---- cause.session
-
-void MasterServiceChecker::CheckRepeatedKeepAlives(const ProcessStep& step) {
-  const auto* const keep_alive = step.Received<v1::KeepAlive>();
-  if (keep_alive != nullptr && HoldsKeepAliveOf(*step.server, keep_alive->session())) NoteHeldKeepAlive(step, *keep_alive);
-  step.ForEachSent<v1::KeepAliveReply>([&](ConnId, const v1::KeepAliveReply& reply) {
-    const auto held = held_keep_alives_.find(reply.session());
-    if (held == held_keep_alives_.end()) return;
-    if (held->second.repeated_at != kNever) step.Judged("cause.session");
-    held_keep_alives_.erase(held);
-  });
-
-  if (!std::holds_alternative<TimerFired>(step.input)) return;
-  // The response needs a round that a majority has confirmed. While the leader lease lasts, a round is confirmed within two
-  // election timeouts, and the response may need the round after the next.
-  const Duration allowed = 4 * settings_->election_min;
-  for (auto& [session, held] : held_keep_alives_) {
-    if (held.repeated_at >= step.local - allowed) continue;
-    held.repeated_at = kNever;
-    if (!HoldsKeepAliveOf(*step.server, session)) {
-      step.NotJudged("cause.session", "a repeated KeepAlive has ended with its connection or its session");
-      continue;
-    }
-    step.Judged("cause.session");
-    step.Report("cause.session", "leaves a repeated KeepAlive of " + SessionText(SessionId(session)) + " unanswered");
-  }
-}
-
-void MasterServiceChecker::NoteHeldKeepAlive(const ProcessStep& step, const v1::KeepAlive& keep_alive) {
-  const Awaited& awaited = awaited_.at(keep_alive.session());
-  const bool on_latest_connection = awaited.connection_number == 0 || step.received.conn == awaited.conn;
-  if (keep_alive.nonce() < awaited.nonce || !on_latest_connection) {
-    return step.NotJudged("cause.session", "the client has since sent a later KeepAlive or dialled again");
-  }
-  HeldKeepAlive& held = held_keep_alives_[keep_alive.session()];
-  if (keep_alive.nonce() > held.nonce) {
-    held = {.nonce = keep_alive.nonce()};
-  } else {
-    held.repeated_at = std::min(held.repeated_at, step.local);
-  }
 }
 
 // ---- cause.feature

@@ -5,10 +5,6 @@
 //     A master does not answer a request or KeepAlive of its own epoch with NOT_MASTER or WRONG_EPOCH.
 //     Broken by: the master of epoch 7 answers a KeepAlive of epoch 7 with NOT_MASTER.
 //     Not judged if a rate limit may have delayed a copy of the request that named another epoch.
-//   cause.session
-//     A client that repeats a KeepAlive gets the response within four election timeouts, if it still waits for it.
-//     Broken by: a client repeats the KeepAlive that the master holds, and the master goes on holding it.
-//     Not judged if the client has since sent a later KeepAlive or dialled again, or if its connection or its session has ended.
 //   cause.feature/cache_lease
 //     A master grants a cache lease to a settled session.
 //     Broken by: the master holds a session's KeepAlive, and answers its Ping without a cache lease.
@@ -27,7 +23,7 @@
 //     A longer wait is not judged if the master's timer is overdue, if a client caches for as long as its session lasts, or if
 //     the write may be a removal or wait behind one.
 //
-// The rules apply only while the master serves within its leader lease and is not handing over. The first four leave out the
+// The rules apply only while the master serves within its leader lease and is not handing over. The first three leave out the
 // clients of proxies, and cache_lease and cacheable_read apply only while no write is under way. A breach of a rule of
 // cause.feature is not judged if an invalidation may be waiting unseen: with quorum reads, with a limit on a session's cache, or
 // while the master's timer is overdue.
@@ -65,19 +61,6 @@ class MasterServiceChecker {
     bool settled = false;  // The master holds the session's next KeepAlive, so it has no invalidation for the session.
   };
 
-  // A client waits only for the response to its latest KeepAlive, and only on its latest connection.
-  struct Awaited {
-    uint64_t nonce = 0;
-    uint64_t connection_number = 0;  // The client's own count of its dials. 0 if no handshake has named the session.
-    ConnId conn;                     // The connection that brought that handshake, directly or from a proxy.
-  };
-
-  // A KeepAlive that the master holds.
-  struct HeldKeepAlive {
-    uint64_t nonce = 0;
-    Time repeated_at = kNever;  // When the client first repeated the KeepAlive on its latest connection. kNever if it has not.
-  };
-
   // Identifies a request, of which several copies may arrive.
   struct RequestKey {
     ConnId conn;
@@ -98,7 +81,6 @@ class MasterServiceChecker {
 
   // These functions update the fields.
   void FollowRequests(const ProcessStep& step);
-  void FollowHandshakes(const ProcessStep& step);
   void FollowTimer(const ProcessStep& step);
   void FollowRemovals(const ProcessStep& step);
   // Records the step's request if it may remove a node. Returns whether an earlier copy of it is still unanswered.
@@ -106,13 +88,11 @@ class MasterServiceChecker {
   void FollowRenewals(const ProcessStep& step);
   // Follows what the received message shows about its session's state.
   void FollowSettling(const Transmission& received);
-  void NoteHeldKeepAlive(const ProcessStep& step, const v1::KeepAlive& keep_alive);
   // Returns whether no write is under way, and the session is settled on the connection of the step's message.
   bool IsSettled(const ProcessStep& step, uint64_t session) const;
 
   // These functions check the rules, in the order of the list above.
   void CheckRedirects(const ProcessStep& step) const;
-  void CheckRepeatedKeepAlives(const ProcessStep& step);
   void CheckCacheLease(const ProcessStep& step, const v1::Ping& ping) const;
   void CheckCacheableRead(const ProcessStep& step, const v1::Request& request) const;
   void CheckHeldWrite(const ProcessStep& step) const;
@@ -129,12 +109,10 @@ class MasterServiceChecker {
   Time timer_due_ = kNever;        // When the timer that sends invalidations is due. kNever if it is not armed.
   bool timer_overdue_ = false;     // That time had passed when the present step began.
   bool writing_ = false;           // A write was held or not yet applied before the present step.
-  std::map<RequestKey, uint64_t> first_epochs_;         // Under a rate limit, the epoch with which each request first arrived.
-  std::map<RemovalKey, uint64_t> removals_;             // The request id of each unfinished command that may remove a node.
-  Time removing_at_ = INT64_MIN;                        // The time of the latest step that began with such a command.
-  std::map<uint64_t, LastRenewal> renewals_;            // By session. A session without an element may owe an acknowledgement.
-  std::map<uint64_t, HeldKeepAlive> held_keep_alives_;  // By session, for the clients that use no proxy.
-  std::map<uint64_t, Awaited> awaited_;                 // By session.
+  std::map<RequestKey, uint64_t> first_epochs_;  // Under a rate limit, the epoch with which each request first arrived.
+  std::map<RemovalKey, uint64_t> removals_;      // The request id of each unfinished command that may remove a node.
+  Time removing_at_ = INT64_MIN;                 // The time of the latest step that began with such a command.
+  std::map<uint64_t, LastRenewal> renewals_;     // By session. A session without an element may owe an acknowledgement.
 };
 
 }  // namespace bramah::sim

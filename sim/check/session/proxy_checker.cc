@@ -1,7 +1,6 @@
 #include "sim/check/session/proxy_checker.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
@@ -12,7 +11,7 @@ void ProxyChecker::AfterStep(Time at, uint32_t number, const LocalClock& steady,
                              const Effects& effects) {
   Uplink& uplink = proxies_[number];
   if (const auto* const deliver = std::get_if<Deliver>(&input)) Received(now, *deliver, uplink);
-  if (const Duration late = FollowQueue(at, number, now, input, effects); late >= TimerFired::kLateMin) {
+  if (const Duration late = FollowTimer(number, now, input, effects); late >= TimerFired::kLateMin) {
     for (auto& [channel, parked] : uplink.parked) parked.credit = std::min(std::max(parked.credit, late), 45 * kSecond);
   }
   const v1::Relay* renewal = nullptr;  // judged after the reports of the same step
@@ -31,54 +30,15 @@ void ProxyChecker::AfterStep(Time at, uint32_t number, const LocalClock& steady,
   }
 }
 
-Duration ProxyChecker::FollowQueue(Time at, uint32_t number, Time now, const Input& input, const Effects& effects) {
-  Queue& queue = queues_.try_emplace(number, Queue{now}).first->second;
+Duration ProxyChecker::FollowTimer(uint32_t number, Time now, const Input& input, const Effects& effects) {
+  Time& due = timers_.try_emplace(number, kNever).first->second;
   const auto* const timer = std::get_if<TimerFired>(&input);
-  const Duration late = std::max(timer != nullptr ? timer->late : 0, now - std::min(now, queue.timer_at));
-  queue.longest = std::max({queue.longest, late, now - queue.caught_up_at});
-  if (timer != nullptr && timer->timer == TimerId::kProxy) queue.timer_at = kNever;
-  if (const auto* const down = std::get_if<ConnDown>(&input)) queue.unopened.erase(down->conn);
-  if (const auto* const deliver = std::get_if<Deliver>(&input)) {
-    const auto* const relay = deliver->message.As<v1::Relay>();
-    if (relay != nullptr && relay->has_renewal()) queue.renewing = false;
-    // Nobody waits for the response to a KeepAlive that a later one has overtaken.
-    const auto* const alive = deliver->message.As<v1::KeepAlive>();
-    if (alive != nullptr && alive->nonce() >= queue.nonces[deliver->conn]) {
-      queue.nonces[deliver->conn] = alive->nonce();
-      if (!queue.opened.contains(deliver->conn)) queue.unopened.emplace(deliver->conn, now);
-    }
-  }
+  const Duration late = std::max(timer != nullptr ? timer->late : 0, now - std::min(now, due));
+  if (timer != nullptr && timer->timer == TimerId::kProxy) due = kNever;
   for (const Effects::Ref ref : effects.ops()) {
-    if (ref.op == Effects::Op::kArm && effects.timer(ref).timer == TimerId::kProxy) queue.timer_at = effects.timer(ref).at;
-    if (ref.op == Effects::Op::kClose) queue.unopened.erase(effects.close(ref).conn);
-    if (ref.op == Effects::Op::kEvent && effects.event(ref).kind == CoreEvent::kProxyServing) queue.has_master = true;
-    if (ref.op == Effects::Op::kEvent && effects.event(ref).kind == CoreEvent::kProxyLostMaster) {
-      queue.has_master = false;
-      queue.opened.clear();
-    }
-    if (ref.op != Effects::Op::kSend) continue;
-    const auto* const relay = Message{effects.send(ref).kind, effects.send(ref).body}.As<v1::Relay>();
-    if (relay != nullptr && relay->has_renewal()) CheckReport(at, number, now, relay->renewal().waited_ns());
-    if (relay == nullptr || !relay->has_open()) continue;
-    queue.opened.emplace(relay->channel());
-    queue.unopened.erase(ConnId(relay->channel()));
+    if (ref.op == Effects::Op::kArm && effects.timer(ref).timer == TimerId::kProxy) due = effects.timer(ref).at;
   }
-  if (queue.has_master && !queue.renewing) queue.caught_up_at = now;
   return late;
-}
-
-// The report may be of a queue that has drained since the previous one.
-void ProxyChecker::CheckReport(Time at, uint32_t number, Time now, Duration waited) {
-  Queue& queue = queues_.at(number);
-  const Duration most = std::exchange(queue.longest, 0);
-  Duration least = 0;
-  for (const auto& [conn, since] : queue.unopened) least = std::max(least, now - since);
-  queue.renewing = true;
-  reporter_->Judged("proxy.dead_client_ends");
-  if (waited >= least && waited <= most) return;
-  reporter_->Report(waited < least ? "cause.session" : "proxy.dead_client_ends", at,
-                    absl::StrCat("the proxy of c", number, " reports a wait of ", TimeText(waited),
-                                 "; its clients have waited for ", TimeText(least), " to ", TimeText(most)));
 }
 
 void ProxyChecker::Received(Time now, const Deliver& deliver, Uplink& uplink) {

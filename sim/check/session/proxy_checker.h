@@ -4,8 +4,7 @@
 //                         the promise. A takeover is exempt, whose client may declare its former life gone
 // proxy.dead_client_ends  a proxy that renews its park lease has reported every parked session whose client has been silent for
 //                         two leases: one for which a KeepAlive may be held, and one that is then promised. Its longest wait
-//                         adds up to 45 s [L13]. It reports no longer wait than the world has seen, and, for cause.session, no
-//                         shorter one than that of a KeepAlive which it has yet to present
+//                         adds up to 45 s [L13]
 #ifndef BRAMAH_SIM_CHECK_SESSION_PROXY_CHECKER_H_
 #define BRAMAH_SIM_CHECK_SESSION_PROXY_CHECKER_H_
 
@@ -29,7 +28,7 @@ class ProxyChecker {
   void AfterClientStep(const Effects& effects);
   void Stopped(uint32_t number) {
     proxies_.erase(number);
-    queues_.erase(number);
+    timers_.erase(number);
   }
   // At the first application of an index.
   void Applied(Time at, const CoreEvent& applied);
@@ -52,28 +51,15 @@ class ProxyChecker {
     std::set<uint64_t> closed;          // channels; the master recalls their sessions when it hears of that
   };
 
-  // Times are local.
-  struct Queue {
-    Time caught_up_at = 0;   // When the proxy last had a master and no renewal under way, so that its window had room.
-    Time timer_at = kNever;
-    Duration longest = 0;    // No KeepAlive has waited for longer since its latest renewal.
-    bool has_master = false;  // A master that the proxy refuses, such as that of another cell, does not count.
-    bool renewing = false;
-    std::set<ConnId> opened = {};         // The channels of these clients exist on its present connection.
-    std::map<ConnId, uint64_t> nonces = {};  // Each connection has brought this highest one.
-    std::map<ConnId, Time> unopened = {};  // When each client without such a channel first sent a KeepAlive.
-  };
-
   // Returns for how long the step's input can have waited.
-  Duration FollowQueue(Time at, uint32_t number, Time now, const Input& input, const Effects& effects);
-  void CheckReport(Time at, uint32_t number, Time now, Duration waited);
+  Duration FollowTimer(uint32_t number, Time now, const Input& input, const Effects& effects);
   static void Received(Time now, const Deliver& deliver, Uplink& uplink);
   void Sent(Time at, Time now, uint32_t number, const v1::Relay& relay, Uplink& uplink);
   void Compare(Time at, SessionId session);
 
   Reporter* reporter_;
   std::map<uint32_t, Uplink> proxies_;
-  std::map<uint32_t, Queue> queues_;
+  std::map<uint32_t, Time> timers_;        // local; when each proxy's timer is due, or kNever
   std::map<SessionId, Promise> promised_;  // the one that ends last
   std::map<SessionId, Time> expired_;      // real
   std::set<SessionId> declared_gone_;

@@ -31,9 +31,9 @@ class ProxyCheckerTest : public testing::Test {
     relay.mutable_keep_alive_reply()->set_lease_ns(lease);
     checker_.AfterStep(0, 1, {}, 0, Deliver{ConnId(1), {MessageKind::kRelay, &relay}}, Effects());
   }
-  void Renew(Time at, Duration waited = 0) {
+  void Renew(Time at) {
     Effects out;
-    out.Send<v1::Relay>(ConnId(1)).mutable_renewal()->set_waited_ns(waited);
+    out.Send<v1::Relay>(ConnId(1)).mutable_renewal();
     checker_.AfterStep(at, 1, {}, at, TimerFired{}, out);
   }
 
@@ -60,38 +60,6 @@ TEST_F(ProxyCheckerTest, ASessionWhoseClientWasDeclaredGoneMayEndAtOnce) {
   checker_.AfterClientStep(out);
   Expire(5);
   EXPECT_FALSE(reporter_.failed());
-}
-
-TEST_F(ProxyCheckerTest, AProxyReportsNeitherLessNorMoreThanItsClientsHaveWaited) {
-  const v1::KeepAlive keep_alive;
-  checker_.AfterStep(0, 1, {}, 0, Deliver{ConnId(2), {MessageKind::kKeepAlive, &keep_alive}}, Effects());
-  Renew(10, 10);
-  ASSERT_FALSE(reporter_.failed());
-  Renew(20, 19);
-  EXPECT_EQ(std::exchange(reporter_, Reporter()).first().value().checker, "cause.session");
-  Renew(30, 31);
-  EXPECT_EQ(reporter_.first().value().checker, "proxy.dead_client_ends");
-}
-
-TEST_F(ProxyCheckerTest, OnlyAMasterThatTheProxyAcceptsEndsTheWait) {
-  v1::Relay response;
-  response.mutable_renewal()->set_epoch(1);
-  const Deliver arrival{ConnId(1), {MessageKind::kRelay, &response}};
-  Effects refuses;
-  refuses.Close(ConnId(1), CloseReason::kForeign);
-  Effects accepts;
-  accepts.Event(CoreEvent::kProxyServing);
-
-  Renew(0);
-  checker_.AfterStep(10, 1, {}, 10, arrival, refuses);
-  Renew(20, 20);
-  Renew(30, 30);
-  ASSERT_FALSE(reporter_.failed());
-  checker_.AfterStep(40, 1, {}, 40, arrival, accepts);
-  Renew(50, 40);
-  ASSERT_FALSE(reporter_.failed());
-  Renew(60, 21);
-  EXPECT_EQ(reporter_.first().value().checker, "proxy.dead_client_ends");
 }
 
 TEST_F(ProxyCheckerTest, ASilentClientStaysParkedForTwoLeasesAtMost) {

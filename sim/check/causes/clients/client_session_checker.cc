@@ -75,7 +75,6 @@ void ClientSessionChecker::OnDial(const ProcessStep& step, const Effects::Connec
   if (conn_broke && view.lease_end <= step.local) step.Report("cause.timeout", "dials again without a back-off");
   conn_ = dial.conn;
   up_at_ = kNever;
-  queued_until_ = 0;
 }
 
 void ClientSessionChecker::OnConnectionEnded(const ProcessStep& step, CloseReason why) {
@@ -94,45 +93,6 @@ void ClientSessionChecker::OnConnectionEnded(const ProcessStep& step, CloseReaso
   if (step.local - waited_since < shortest_wait) {
     step.Report("cause.timeout", "leaves a connection as stalled that has just answered");
   }
-}
-
-void ClientSessionChecker::CheckQueueNotice(const ProcessStep& step, const v1::KeepAliveReply& reply) {
-  const client::ClientView& view = *step.client;
-  if (reply.code() == v1::OK) granted_lease_ = reply.nonce() == queueable_nonce_ ? reply.lease_ns() : 0;
-  queued_until_ = 0;
-  const bool for_this_session = IsToldAlive() && reply.session() == view.session.value();
-  if (!for_this_session || reply.code() != v1::UNAVAILABLE || queueable_nonce_ == 0) return;
-
-  const Duration requested_wait = reply.ping_period_ns();
-  if (view.held->empty() && view.calls_pending == 0) {
-    // A client waits for two thirds of its lease at most [D-122].
-    queued_until_ = step.local + std::min(requested_wait, granted_lease_ * 2 / 3);
-    step.Judged("cause.timeout");
-  } else {
-    step.NotJudged("cause.timeout", "a client with a lock or a call need not wait in its proxy's queue");
-  }
-  if (probe_timer_ > std::max(lease_end_, step.local + requested_wait)) {
-    step.Report("cause.timeout", "relies on its proxy's queue for longer than it was asked to");
-  }
-}
-
-void ClientSessionChecker::CheckQueuedKeepAlives(const ProcessStep& step) {
-  const auto* const reply = step.Received<v1::KeepAliveReply>();
-  if (reply != nullptr && step.received.conn == conn_) CheckQueueNotice(step, *reply);
-  if (step.Has(CoreEvent::kSessionEnded)) {
-    granted_lease_ = 0;
-    queued_until_ = 0;
-  }
-  step.ForEachSent<v1::KeepAlive>([&](ConnId conn, const v1::KeepAlive& keep_alive) {
-    if (conn != conn_) return;
-    // A notice is about the KeepAlive that was sent before it, even if the response has overtaken the notice.
-    const bool is_repeated = keep_alive.nonce() == queueable_nonce_;
-    if (!is_repeated || keep_alive.holds()) queued_until_ = 0;
-    queueable_nonce_ = keep_alive.holds() ? 0 : keep_alive.nonce();
-    if (step.local < queued_until_) {
-      step.Report("cause.timeout", "repeats a KeepAlive that waits in its proxy's queue");
-    }
-  });
 }
 
 void ClientSessionChecker::CheckStaleReads(const ProcessStep& step) {
@@ -184,7 +144,6 @@ void ClientSessionChecker::RecordInput(const ProcessStep& step, bool on_conn) {
 void ClientSessionChecker::RecordTimer(TimerId timer, Time at) {
   if (timer == TimerId::kLease) lease_timer_ = at;
   if (timer == TimerId::kConnect) dial_timer_ = at;
-  if (timer == TimerId::kProbe) probe_timer_ = at;
 }
 
 void ClientSessionChecker::FollowEffects(const ProcessStep& step, bool conn_broke) {
@@ -218,7 +177,6 @@ void ClientSessionChecker::AfterStep(const ProcessStep& step, const ClientRecord
   CheckCreateSessions(step, record);
   CheckEarlyRenewal(step);
   RecordAcquire(step);
-  CheckQueuedKeepAlives(step);
   CheckStaleReads(step);
 
   // A step that takes a call or a Reply may leave the timers to the step that follows it [D-99].

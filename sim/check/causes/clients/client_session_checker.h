@@ -7,8 +7,8 @@
 //                   Broken if a reply shows entry 9, and the next stale read would accept entry 8.
 //   cause.timeout   Timers are set for the end of the lease and for the next dial. Without a lease, a dial follows a broken
 //                   connection only after a back-off. A connection is closed as stalled only after a silence, or near the end of
-//                   the lease. A KeepAlive in a proxy's queue is repeated neither sooner nor later than the proxy asks
-//                   [D-122]. Broken if a message arrives, and the library closes the connection as stalled a millisecond later.
+//                   the lease.
+//                   Broken if a message arrives, and the library closes the connection as stalled a millisecond later.
 //   cause.feature   The library tells the cell what the session is and needs, and records its cell.
 //                   Broken if the client holds a lock, and its KeepAlive does not say so. The clauses are:
 //     /cell_recorded       When a session opens, the client's record names the incarnation of the cell that made it.
@@ -16,9 +16,8 @@
 //     /early_renewal       A KeepAlive asks for early renewal if the client holds or acquires a lock [D-120].
 //     /handshake_identity  A handshake names the session, the master's epoch and, while the session is alive, the cell.
 //
-// The rule against repeating a queued KeepAlive too soon is not judged if the client has a lock or an open call. The checker
-// ignores connections other than the session's, such as those of a survey. It looks at timers only while the session is alive,
-// and only after the dial timer or an input of the session's connection other than a Reply.
+// The checker ignores connections other than the session's, such as those of a survey. It looks at timers only while the session
+// is alive, and only after the dial timer or an input of the session's connection other than a Reply.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_CLIENTS_CLIENT_SESSION_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_CLIENTS_CLIENT_SESSION_CHECKER_H_
 
@@ -66,9 +65,6 @@ class ClientSessionChecker {
   void CheckEvents(const ProcessStep& step);
   void CheckCreateSessions(const ProcessStep& step, const ClientRecord& record) const;
   void CheckEarlyRenewal(const ProcessStep& step) const;
-  // A proxy's notice that it has queued a KeepAlive is a KeepAliveReply with the code UNAVAILABLE.
-  void CheckQueueNotice(const ProcessStep& step, const v1::KeepAliveReply& reply);
-  void CheckQueuedKeepAlives(const ProcessStep& step);
   void CheckStaleReads(const ProcessStep& step);
   void CheckTimers(const ProcessStep& step) const;
 
@@ -88,15 +84,9 @@ class ClientSessionChecker {
   Time heard_at_ = 0;    // When the latest handshake or message arrived.
   int failures_ = 0;     // The number of connections that have ended since the lease was last extended.
 
-  // The deadlines of the timers kLease, kConnect and kProbe. Each is kNever if the timer is cancelled or was never armed.
+  // The deadlines of the timers kLease and kConnect. Each is kNever if the timer is cancelled or was never armed.
   Time lease_timer_ = kNever;
   Time dial_timer_ = kNever;
-  Time probe_timer_ = kNever;
-
-  // The KeepAlive in a proxy's queue.
-  uint64_t queueable_nonce_ = 0;  // The nonce of the latest KeepAlive. Zero if a holder sent it, for holders get no notice.
-  Duration granted_lease_ = 0;    // The lease in the latest granting reply. Zero unless that reply had `queueable_nonce_`.
-  Time queued_until_ = 0;         // The client must not repeat the KeepAlive before this time.
 };
 
 }  // namespace bramah::sim

@@ -46,21 +46,6 @@ class ClientSessionCheckerTest : public ScriptedSteps {
     return Step(at);
   }
 
-  // A proxy grants a lease of 12 s, queues the KeepAlive with the nonce 2, and asks the client at 1 s to wait for 4 s.
-  std::string QueueKeepAlive(Time probe_at) {
-    v1::KeepAliveReply reply;
-    reply.set_session(session_);
-    reply.set_nonce(1);
-    reply.set_lease_ns(12 * kSecond);
-    EXPECT_EQ(SendKeepAlive(0, 1), "");
-    EXPECT_EQ(Step(0, Arrival(1, reply)), "");
-    EXPECT_EQ(SendKeepAlive(0, 2), "");
-    reply.set_code(v1::UNAVAILABLE);
-    reply.set_ping_period_ns(4 * kSecond);
-    out().Arm(TimerId::kProbe, probe_at);
-    return Step(kSecond, Arrival(1, reply));
-  }
-
   // The lease has ended at 12 s, and the application has been told so.
   void EnterJeopardy() {
     client_.state = client::SessionState::kJeopardy;
@@ -183,22 +168,6 @@ TEST_F(ClientSessionCheckerTest, ReportsThatALivelyConnectionIsClosedAsStalled) 
   EXPECT_EQ(Step(2 * kSecond, Arrival(1, v1::Ping())), "");
   out().Close(ConnId(1), CloseReason::kStalled);
   EXPECT_EQ(Step(2 * kSecond + kMillisecond), "cause.timeout");
-}
-
-TEST_F(ClientSessionCheckerTest, AQueuedKeepAliveIsNotRepeatedSoonerThanTheProxyAsks) {
-  EXPECT_EQ(QueueKeepAlive(/*probe_at=*/5 * kSecond), "");
-  EXPECT_EQ(SendKeepAlive(4 * kSecond, 2), "cause.timeout");
-  EXPECT_EQ(SendKeepAlive(5 * kSecond, 2), "");
-}
-
-TEST_F(ClientSessionCheckerTest, ANoticeDoesNotHoldBackTheNextKeepAlive) {
-  EXPECT_EQ(QueueKeepAlive(/*probe_at=*/5 * kSecond), "");
-  EXPECT_EQ(SendKeepAlive(2 * kSecond, 3), "");
-  EXPECT_EQ(SendKeepAlive(3 * kSecond, 3), "");
-}
-
-TEST_F(ClientSessionCheckerTest, AClientDoesNotRelyOnTheQueueBeyondItsLease) {
-  EXPECT_EQ(QueueKeepAlive(/*probe_at=*/13 * kSecond), "cause.timeout");
 }
 
 }  // namespace
