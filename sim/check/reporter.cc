@@ -36,6 +36,12 @@ void Reporter::Report(std::string_view checker, Time at, std::string message, st
   if (id != checker) first_->clause = checker.substr(id.size() + 1);
 }
 
+void Reporter::Slow(std::string_view checker, Time at, std::string message) {
+  const auto is_excused = [&](const auto& grant) { return grant.second == Subject::Cell() && Applies(grant.first, checker); };
+  if (slow_.has_value() || absl::c_linear_search(ignored_, checker) || absl::c_any_of(grants_, is_excused)) return;
+  slow_ = Violation{std::string(checker), at, std::move(message)};
+}
+
 bool Reporter::UsesFormerExcuse(std::string_view checker, Time since) {
   for (const auto& [excuse, until] : revoked_) {
     if (until < since || !Applies(excuse, checker)) continue;

@@ -33,6 +33,11 @@ class Reporter {
   void Report(std::string_view checker, Time at, std::string message, std::initializer_list<Subject> subjects = {},
               std::vector<Witness> witnesses = {});
 
+  // Records that something has passed its deadline, but may yet finish. That fails no run. Only the first record is kept, and
+  // none while a report of the checker would be dropped.
+  void Slow(std::string_view checker, Time at, std::string message);
+  const std::optional<Violation>& slow() const { return slow_; }
+
   // Counts cases that a checker has compared with its rule, whatever it found.
   void Judged(CheckerIndex checker, uint64_t count = 1) {
     if (!muted_[checker.value].empty()) return NotJudged(checker, muted_[checker.value], count);
@@ -69,6 +74,7 @@ class Reporter {
   std::array<std::string, kCheckerCount> muted_;  // Why a report of the checker might be dropped now, or empty.
   Time counted_until_ = 0;
   std::optional<Violation> first_;
+  std::optional<Violation> slow_;
 };
 
 }  // namespace bramah::sim

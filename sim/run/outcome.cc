@@ -53,7 +53,7 @@ void Outcome::Lifted(Time at) {
     const std::string& name = world().NameOf(replica);
     if (world().IsSyncDueToFail(replica)) Weakened(at, "FAIL_SYNC was lifted before a sync of " + name + " failed");
     if (world().IsWriteDueToFail(replica)) Weakened(at, "FAIL_WRITE was lifted before a write of " + name + " failed");
-    if (world().IsGarbleDue(replica)) Weakened(at, "GARBLE was lifted before it took effect at " + name);
+    if (world().GarblerOf(replica).armed()) Weakened(at, "GARBLE was lifted before it took effect at " + name);
   }
 }
 

@@ -231,11 +231,13 @@ RunResult Run::Execute() {
   result.events = world_.events();
   result.simulated = world_.now();
   result.probes = world_.probes();
+  result.slow = suite_.reporter()->slow();
   result.cases = suite_.reporter()->cases();
   result.excused = suite_.reporter()->ExcusedUntil(world_.now());
   for (Run* const other : group_.others()) {
     result.trace_hash = FoldHash(result.trace_hash, other->world_.trace_hash());
     result.events += other->world_.events();
+    if (!result.slow.has_value()) result.slow = other->suite_.reporter()->slow();
     result.cases.Add(other->suite_.reporter()->cases());
     result.excused.AddCell(other->suite_.reporter()->ExcusedUntil(other->world_.now()));
   }

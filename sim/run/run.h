@@ -82,6 +82,7 @@ struct RunResult {
   std::vector<std::string> weakened;  // what had less than its written effect: "FAULT_KIND why", or "what else: why"
   std::vector<std::string> ignored;   // as in RunOptions
   std::optional<Violation> expected;  // the violation that ended the run, as its plan expects; the verdict is then kOk
+  std::optional<Violation> slow;      // the first wait that passed its deadline, whether or not it ended later
   std::string note;           // why inconclusive; with kOk: what was not judged
 };
 

@@ -1,5 +1,6 @@
 #include "sim/world/garbler.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -15,16 +16,21 @@ bool Garbler::Disarm(v1::Fault::Input input) {
 
 bool Garbler::ExplainDivergence() {
   due_.reset(v1::Fault::DIGESTS);
-  return std::exchange(digests_garbled_, false);
+  return !std::exchange(misread_, {}).empty();
 }
 
-bool Garbler::Garble(Message& message) {
+bool Garbler::HasMisreadMajorityOf(const v1::Configuration& members) const {
+  const auto is_misread = [this](const v1::Member& member) { return misread_.contains(ReplicaId(member.id())); };
+  return 2 * std::ranges::count_if(members.members(), is_misread) > members.members_size();
+}
+
+bool Garbler::Garble(ReplicaId sender, Message& message) {
   // A single digest proves nothing: the replica has to halt only when a majority contradicts it.
   if (const auto* state = message.As<v1::StateDigest>(); state != nullptr && state->index() != 0 && due_[v1::Fault::DIGESTS]) {
     state_ = *state;
     state_.set_digest(state_.digest() ^ 1);
     message.body = &state_;
-    digests_garbled_ = true;
+    misread_.insert(sender);
     garbled_ = v1::Fault::DIGESTS;
   }
   if (const auto* relay = message.As<v1::Relay>(); relay != nullptr && relay->has_open() && Disarm(v1::Fault::CHANNEL)) {

@@ -4,6 +4,7 @@
 
 #include <bitset>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -20,9 +21,11 @@ class Garbler {
   bool armed() const { return due_.any(); }
   // The replica has halted because its state seems to differ. Returns whether garbled digests explain that, and ends their fault.
   bool ExplainDivergence();
+  // Whether the replica has misread the digests of a majority of `members`. It is then right to halt.
+  bool HasMisreadMajorityOf(const v1::Configuration& members) const;
 
   // Each returns whether the replica has to reject its argument now. A changed message is valid until the next call.
-  bool Garble(Message& message);
+  bool Garble(ReplicaId sender, Message& message);
   bool Garble(const v1::Hello*& hello);
   // `last`: the last operation of the batch that has read them.
   bool Garble(const FileOp& last, std::vector<Blob>& reads);
@@ -35,7 +38,7 @@ class Garbler {
 
   std::bitset<v1::Fault::Input_ARRAYSIZE> due_;
   std::optional<v1::Fault::Input> garbled_;
-  bool digests_garbled_ = false;
+  std::set<ReplicaId> misread_;  // whose digests were garbled
   v1::StateDigest state_;
   v1::AppendReply reply_;
   v1::Hello hello_;

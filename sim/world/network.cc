@@ -166,15 +166,27 @@ void World::HangUp(const Host& host) {
   }
 }
 
+// A new client may then stop waiting for them before any has greeted it, as it does for a cell that is far away.
+bool World::AreOthersOverloaded(ProcessId replica) const {
+  for (ProcessId other = 0; other < replicas_; ++other) {
+    if (other != replica && !IsOverloaded(other)) return false;
+  }
+  return replicas_ > 1;
+}
+
 // Who answers at the address of `replica`. Where one of ours is mistaken, the stranger of the same number is, too: each reaches
 // the other cell.
 ProcessId World::Reached(ProcessId from, ProcessId replica) const {
   if (has_copy()) return replica;
   const Host& host = *hosts_[from];
-  if (plan_.strangers_come_later() && host.actor != nullptr && !(host.handshake.client_served && host.handshake.proxy_served))
-    return replica;
+  const bool is_new_client = host.actor != nullptr && !(host.handshake.client_served && host.handshake.proxy_served);
+  if (plan_.strangers_come_later() && is_new_client) return replica;
   const bool mistaken = links_.IsMistaken(IsStranger(from) ? from - processes_ : from, replica);
   if (mistaken && host.actor != nullptr && DrillOf(plan_) != nullptr && !CanTellDrill(host)) return replica;
+  if (mistaken && is_new_client && !plan_.full_strength() && AreOthersOverloaded(replica)) {
+    Notify(&Observer::Weakened, "STRANGER spared " + host.name + ", whose own cell was overloaded");
+    return replica;
+  }
   return IsStranger(from) == mistaken ? replica : processes_ + replica;
 }
 
@@ -488,10 +500,11 @@ void World::OnFrame(const Happening& what) {
   }
   Spend(host, plan_.cpu().byte_ns() * static_cast<Duration>(frames_.size(frame)));
   Deliver deliver{mine.id, frames_.Decode(frame), DateAt(now_)};
-  if (host.garbler.armed() && host.garbler.Garble(deliver.message)) {
+  const ProcessId sender = connections_.at(end.other()).process;
+  if (host.garbler.armed() && host.garbler.Garble(ReplicaId(sender + 1), deliver.message)) {
     Notify(&Observer::Garbled, host.id);
   } else {
-    Notify(&Observer::Delivered, connections_.at(end.other()).process, host.id, deliver.message);
+    Notify(&Observer::Delivered, sender, host.id, deliver.message);
   }
   TakeEffectOfGarbler(host);
   const uint64_t hash = FoldHash(mine.id.value(), frames_.hash(frame));

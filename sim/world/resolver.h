@@ -42,8 +42,6 @@ class Resolver {
   bool HasSuccessor(const std::string& name) const { return with_successor_.contains(name); }
   // Returns whether the server of that name has ever moved.
   bool HasMoved(const std::string& name) const { return moved_.contains(name); }
-  // Returns whether the server of any name has ever moved.
-  bool has_seen_move() const { return !moved_.empty(); }
   // Returns whether the latest dial was a miss: its name was known, and yet it did not go to the right address at once.
   bool missed() const { return missed_; }
   // Returns how many of the latest dials of the name were misses in a row.

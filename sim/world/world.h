@@ -189,7 +189,7 @@ class World {
   // Whether a FAIL_SYNC or a FAIL_WRITE still waits for its operation.
   bool IsSyncDueToFail(ProcessId process) const { return hosts_[process]->disk_faults.sync_failures > 0; }
   bool IsWriteDueToFail(ProcessId process) const { return hosts_[process]->disk_faults.write_failures > 0; }
-  bool IsGarbleDue(ProcessId process) const { return hosts_[process]->garbler.armed(); }
+  const Garbler& GarblerOf(ProcessId process) const { return hosts_[process]->garbler; }
   // As the process was last told.
   bool IsClockTrusted(ProcessId process) const { return hosts_[process]->rate.clock_trusted; }
   bool IsImpostor(ProcessId process) const { return hosts_[process]->handshake.impostures > 0; }
@@ -382,7 +382,7 @@ class World {
   void OnRequest(const Happening& what);
   void Fold(uint64_t word) { hash_ = FoldHash(hash_, word); }
   template <class Notification, class... Arguments>
-  void Notify(Notification notification, const Arguments&... arguments) {
+  void Notify(Notification notification, const Arguments&... arguments) const {
     for (Observer* observer : observers_) (observer->*notification)(now_, arguments...);
   }
 
@@ -481,6 +481,7 @@ class World {
   void NoteService(Host& host, const Input& input);
   bool CanTellDrill(const Host& host) const;
   ProcessId Reached(ProcessId from, ProcessId replica) const;
+  bool AreOthersOverloaded(ProcessId replica) const;
   ProcessId Dialled(const Host& host, ConnId conn, std::string_view endpoint) const;
   void EndStaleConnections();
   void BreakMisled();

@@ -17,12 +17,6 @@ namespace bramah::sim {
 namespace {
 
 constexpr std::string_view kWithoutWay = "a client that waits has no healthy way to the leader";
-constexpr std::string_view kCommitsNothing = "a call waits while the leader commits nothing, which is checked separately";
-
-// A leader whose own disk has not been sound since that time may keep writes waiting until it steps down.
-Duration StepDownTime(const World& world, const Health& health, ProcessId leader, Time since) {
-  return health.Since(leader) > since ? 8 * ElectionMinOf(world.plan()) : 0;
-}
 
 }  // namespace
 
@@ -49,29 +43,6 @@ void CallChecker::Delivered(ProcessId from, ProcessId client, const Message& mes
                                          (reply->outcome().more() && ThroughHandle(receiver.calls.front().kind) == v1::READ_DIR));
   const bool full = farewell != nullptr && farewell->code() == v1::LIMIT_REACHED && LeaderOf(world_) == from;
   if (page || full) receiver.wait = Wait();
-  if (reply == nullptr) return;
-  const auto request = receiver.sent.extract(reply->id());
-  for (Client& each : clients_) {
-    if (request.empty() || request.mapped() > each.wait.since) continue;
-    each.wait.moved_at = world_.now();
-    each.wait.stalled = 0;
-  }
-}
-
-// A Ping has half of the stall time for its answer. On a slower link the client gives up live connections, and its request
-// waits anew for the rate limiter, for up to a second.
-void CallChecker::Stepped(ProcessId client, const Effects& effects) {
-  for (const Effects::Ref ref : effects.ops()) {
-    if (ref.op == Effects::Op::kSend) {
-      const Message message{effects.send(ref).kind, effects.send(ref).body};
-      if (const auto* const request = message.As<v1::Request>()) Of(client).sent.try_emplace(request->id(), world_.now());
-    }
-    const bool gives_up = ref.op == Effects::Op::kClose && effects.close(ref).why == CloseReason::kStalled;
-    if (!gives_up || LimitsOf(world_.plan()).request_rate == 0) continue;
-    const std::optional<ProcessId> leader = LeaderOf(world_);
-    const Duration ping_time = MakeClientConfig(world_.plan(), client - world_.replicas() + 1).stall / 2;
-    if (leader.has_value() && world_.links().LongestRoundTrip(client, *leader) > ping_time) ++Of(client).wait.places_lost;
-  }
 }
 
 void CallChecker::Rechecked(SessionId session) {
@@ -97,10 +68,6 @@ void CallChecker::Look(CheckerIndex checker, Duration opening_wait, Duration zoo
     for (Client& client : clients_) client.wait = client.zookeeper = Wait();
   }
   if (!leader.has_value()) return;
-  const replica::ServerView& view = *ServerAt(world_, *leader);
-  stalled_ = view.commit == commit_ && view.commit < view.log->last() ? world_.now() - looked_at_ : 0;
-  commit_ = view.commit;
-  looked_at_ = world_.now();
   for (ProcessId client = world_.replicas(); client < world_.processes(); ++client) {
     JudgeGrants(checker, client);
     Judge(checker, client, *leader, opening_wait);
@@ -150,17 +117,20 @@ void CallChecker::JudgeZooKeeper(CheckerIndex checker, ProcessId client, Process
   if (recovers || limits.sessions_max + limits.clients_max > 0) wait.lease = std::max(wait.lease, LapseTime(world_));
   if (recovers) wait.opening = opening_wait;
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
-  const Duration allowed = ZooKeeperConnectTime(world_, client) + StepDownTime(world_, health_, leader, wait.since) + wait.log +
-                           wait.lease + wait.opening;
-  wait.stalled += stalled_;
-  const Duration overdue = world_.now() - wait.since - allowed;
-  if (overdue > 0 && overdue <= wait.stalled) return reporter_->NotJudged(checker, kCommitsNothing);
+  const Duration allowed = ZooKeeperConnectTime(world_, client) + wait.log + wait.lease + wait.opening;
   reporter_->Judged(checker);
-  if (overdue <= 0) return;
+  if (world_.now() - wait.since <= allowed) return;
+  ReportLate(checker, wait, allowed,
+             absl::StrCat("the ZooKeeper client ", world_.NameOf(client), " can reach the leader ", world_.NameOf(leader),
+                          ", but has had no response for ", (world_.now() - wait.since) / kMillisecond,
+                          " ms: ", node->DescribeZooKeeper()));
+}
+
+void CallChecker::ReportLate(CheckerIndex checker, Wait& wait, Duration deadline, std::string what) {
+  const std::string_view id = kCheckers[checker.value].id;
+  if (world_.now() - wait.since <= kStuckFactor * deadline) return reporter_->Slow(id, world_.now(), std::move(what));
   wait = Wait();
-  reporter_->Report(kCheckers[checker.value].id, world_.now(),
-                    absl::StrCat("the ZooKeeper client ", world_.NameOf(client), " can reach the leader ", world_.NameOf(leader),
-                                 ", but has had no response for ", allowed / kMillisecond, " ms: ", node->DescribeZooKeeper()));
+  reporter_->Report(id, world_.now(), std::move(what));
 }
 
 // A wait for a lock has no deadline. But only a jeopardy or its own Delete keeps a client from passing a grant on.
@@ -207,7 +177,7 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
   const v1::Plan& plan = world_.plan();
   Wait& wait = Of(client).wait;
   const std::optional<Unanswered> oldest = OldestOf(client);
-  const Wait anew{.call = oldest.has_value() ? oldest->id : CallId(), .since = world_.now(), .moved_at = world_.now()};
+  const Wait anew{.call = oldest.has_value() ? oldest->id : CallId(), .since = world_.now()};
   if (!oldest.has_value() || oldest->id != wait.call) {
     wait = anew;
     return;
@@ -219,29 +189,19 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
   const replica::ServerView& master = *ServerAt(world_, leader);
   wait.lease = std::max(wait.lease, WaitForLeases(client, master));
   if (master.phase != replica::Phase::kServing) wait.opening = opening_wait;
-  wait.find = std::max(wait.find, FindMasterTime(world_, client) + StepDownTime(world_, health_, leader, wait.since));
+  wait.find = std::max(wait.find, FindMasterTime(world_, client));
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
   const Duration log = (wait.passes + (wait.lease > 0 ? 1 : 0)) * wait.log + BytesTime(plan);  // a lapse is an entry, too
-  wait.stalled += stalled_;
-  const Duration overdue = world_.now() - wait.since - (wait.find + log + wait.lease + wait.opening);
-  if (overdue <= 0) return reporter_->Judged(checker);
-  const Duration queued = wait.moved_at - wait.since;
-  const std::pair<Duration, std::string_view> allowances[] = {
-      {queued, "a call waits behind older requests, which are answered"},
-      {queued + wait.stalled, kCommitsNothing},
-      {wait.places_lost * kSecond, "a slow link makes the client reconnect while its call waits for the rate limit"},
-      {MovedNameTime(world_, client), kDialsFormerAddress}};
-  for (const auto& [time, reason] : allowances) {
-    if (overdue <= time) return reporter_->NotJudged(checker, reason);
-  }
+  const Duration leases = wait.lease + wait.opening;
+  const Duration allowed = wait.find + log + leases;
   reporter_->Judged(checker);
-  const Wait late = std::exchange(wait, Wait());
-  reporter_->Report(
-      kCheckers[checker.value].id, world_.now(),
-      absl::StrCat(world_.NameOf(client), " can reach the leader ", world_.NameOf(leader), ", but call ",
-                   v1::CommandKind_Name(oldest->kind), oldest->path.empty() ? "" : " ", oldest->path,
-                   " is not answered (allowed: ", late.find / kMillisecond, " ms to find the master, ", log / kMillisecond,
-                   " ms for the log, ", (late.lease + late.opening) / kMillisecond, " ms for leases)"));
+  if (world_.now() - wait.since <= allowed) return;
+  ReportLate(checker, wait, allowed,
+             absl::StrCat(world_.NameOf(client), " can reach the leader ", world_.NameOf(leader), ", but call ",
+                          v1::CommandKind_Name(oldest->kind), oldest->path.empty() ? "" : " ", oldest->path,
+                          " is not answered after ", (world_.now() - wait.since) / kMillisecond,
+                          " ms (expected: ", wait.find / kMillisecond, " ms to find the master, ", log / kMillisecond,
+                          " ms for the log, ", leases / kMillisecond, " ms for leases)"));
 }
 
 }  // namespace bramah::sim

@@ -2,15 +2,13 @@
 //
 // Calls may wait for earlier ones of their client, so each has a deadline from when it is the oldest. That is the time to find
 // the master, and more only for what the call was seen to wait for: a lease, the opening of a restored cell, or a full log. The
-// library's own calls have the same deadline. Two rules cover all queues, wherever they are:
-// - The deadline begins anew whenever an older request, of any client, is answered. There are only finitely many of those.
-// - It pauses while the leader has entries and commits none of them. MajorityChecker decides how long that may last.
+// library's own calls have the same deadline. A call that passes it is slow, as it may be behind any queue. It is a violation
+// only at kStuckFactor times the deadline.
 #ifndef BRAMAH_SIM_RUN_LIVENESS_CALLS_H_
 #define BRAMAH_SIM_RUN_LIVENESS_CALLS_H_
 
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,8 +32,6 @@ class CallChecker {
   void Answered(ProcessId client, CallId call);
   // Each page of a listing has its own deadline. The refusal of a full replica is a response, which cause.refusal judges.
   void Delivered(ProcessId from, ProcessId client, const Message& message);
-  // Records the client's requests, and in a plan with a rate limit the connections that it gives up as silent.
-  void Stepped(ProcessId client, const Effects& effects);
   void Crashed(ProcessId client) { Of(client) = {}; }
   // A command of the session was overtaken by other entries, and goes through the log again.
   void Rechecked(SessionId session);
@@ -54,9 +50,6 @@ class CallChecker {
     Duration find = 0;
     Duration log = 0;    // for one pass through it
     int64_t passes = 1;
-    Time moved_at = 0;        // When an older request was last answered.
-    Duration stalled = 0;     // For so long since then, the leader has committed nothing of its entries.
-    int64_t places_lost = 0;  // So often a slow link has cost the call its place at the rate limiter.
   };
 
   struct Unanswered {
@@ -67,7 +60,6 @@ class CallChecker {
   struct Client {
     std::deque<Unanswered> calls;  // oldest first; without those that wait for a lock, which takes as long as its holder likes
     int64_t open = 0;              // The number of unanswered calls, including those that wait for a lock.
-    std::map<uint64_t, Time> sent;  // When each unanswered request was first sent, by its id.
     Wait wait;
     Wait zookeeper;  // for the next response on any connection
     std::pair<SessionId, Term> closing;  // by the master of that term
@@ -80,14 +72,13 @@ class CallChecker {
   Duration WaitForLeases(ProcessId client, const replica::ServerView& master);
   void Judge(CheckerIndex checker, ProcessId client, ProcessId leader, Duration opening_wait);
   void JudgeZooKeeper(CheckerIndex checker, ProcessId client, ProcessId leader, Duration opening_wait);
+  // Reports a wait that has passed `deadline`: as slow, or as a violation, which ends the wait.
+  void ReportLate(CheckerIndex checker, Wait& wait, Duration deadline, std::string what);
 
   const World& world_;
   const Health& health_;
   Reporter* reporter_;
   Term term_;  // a new master renews all leases, and has to be found
-  Time looked_at_ = 0;
-  LogIndex commit_;       // The leader's commit index at that time.
-  Duration stalled_ = 0;  // The time between the latest two looks, if the leader has entries and has committed none in it.
   std::vector<Client> clients_;
 };
 

@@ -128,12 +128,6 @@ Duration FindMasterTime(const World& world, ProcessId client) {
   return 5 * stall + SearchTime(world, client) + (LimitsOf(world.plan()).request_rate > 0 ? kSecond : 0);
 }
 
-// Two of three dials may go to the former address [D-121].
-Duration MovedNameTime(const World& world, ProcessId client) {
-  const std::optional<Resolver>& resolver = world.ResolverOf(client);
-  return resolver.has_value() && resolver->has_seen_move() ? 2 * SearchTime(world, client) : 0;
-}
-
 // The client leaves a silent server within its timeout. Then it tries each endpoint in turn, for up to as long, and pauses.
 Duration ZooKeeperConnectTime(const World& world, ProcessId client) {
   const v1::Plan& plan = world.plan();
@@ -151,8 +145,8 @@ Duration LapseTime(const World& world) {
   return 2 * std::min(lease, TimingOf(world.plan()).lease_max) + 2 * RoundTime(world);
 }
 
-// A follower takes a window of entries in a round. But the simulated network reorders the window's messages, and a follower
-// refuses those that come early. A round has slack for that, except between regions, where each message may cost a round trip.
+// A follower takes a window of entries in a round. But the network may reorder the window's messages, and a follower refuses
+// those that come early. A round has slack for that, except between regions, where each message may cost a round trip.
 Duration EntriesTime(const World& world, uint64_t entries) {
   const replica::ServerConfig config = MakeServerConfig(world.plan(), ReplicaId(1));
   const uint64_t window = uint64_t{config.append_entries_max} * config.append_inflight_max;
@@ -177,14 +171,6 @@ Duration CatchUpTime(const World& world) {
   }
   const v1::Plan& plan = world.plan();
   return CampaignTime(plan) + 5 * kSecond + EntriesTime(world, entries) + BytesTime(plan) + LoopBytesTime(plan, entries);
-}
-
-Duration BacklogTime(const World& world) {
-  uint64_t entries = 0;
-  for (ProcessId id = world.replicas(); id < world.processes(); ++id) {
-    if (!world.GoneForGood(id)) entries += kEntriesPerTask * world.ApplicationOf(id).tasks();
-  }
-  return EntriesTime(world, entries);
 }
 
 // At worst all take turns at one lock, which a lost holder has left with a lock-delay.

@@ -14,14 +14,15 @@ namespace bramah::sim {
 // Timeouts are drawn, so an election fails by chance. If half of them do, so many fail in a row once in a million times.
 inline constexpr uint32_t kElectionsMax = 20;
 
+// A wait that passes its deadline is slow. It is stuck, and so a violation, once it has lasted this many times as long.
+inline constexpr int64_t kStuckFactor = 4;
+
 // Until a connected majority without a working leader begins an election.
 Duration CampaignTime(const v1::Plan& plan);
 // The same from the end of all faults, when clocks may have to earn trust again.
 Duration SettlingTime(const v1::Plan& plan);
 // Until a client has a connection to the master and has repeated its request there.
 Duration FindMasterTime(const World& world, ProcessId client);
-// How much longer that may take because the client remembers where a server was before it moved. 0 if none has moved.
-Duration MovedNameTime(const World& world, ProcessId client);
 // Until the client's ZooKeeper client has a connection.
 Duration ZooKeeperConnectTime(const World& world, ProcessId client);
 // Until a session whose client is silent has ended.
@@ -32,9 +33,6 @@ Duration EntriesTime(const World& world, uint64_t entries);
 Duration BytesTime(const v1::Plan& plan);
 // Until an empty replica has the leader's state.
 Duration CatchUpTime(const World& world);
-// Until the log has carried the operations that the applications have begun. A learner that gets entries no faster than the
-// leader appends them catches up only then [D-59].
-Duration BacklogTime(const World& world);
 // Until the applications have finished the operations that they have begun.
 Duration WorkTime(const World& world);
 // The same for the ZooKeeper clients, and until the sessions of dead ones have expired.

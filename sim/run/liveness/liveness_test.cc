@@ -22,7 +22,7 @@ namespace bramah::sim {
 namespace {
 
 constexpr char kLivenessCell[] = R"(
-  version: 1 seed: 1 duration_ns: 60000000000 replicas: 3 clients: 1
+  version: 1 seed: 1 duration_ns: 200000000000 replicas: 3 clients: 1
   network { delay_min_ns: 100000 delay_max_ns: 1000000 }
   disk { write_min_ns: 10000 write_max_ns: 50000 sync_min_ns: 100000 sync_max_ns: 1000000 }
   knobs { lease_ns: 2000000000 keepalive_margin_ns: 800000000 grace_ns: 1000000000 }
@@ -49,9 +49,8 @@ class Deaf : public ServerNode {
 
 class LivenessTest : public testing::Test, public Observer {
  protected:
-  void Run(Time until, Hears hears, const std::string& more = "", uint32_t requests_inflight_max = 0) {
+  void Run(Time until, Hears hears, const std::string& more = "") {
     plan_ = *ParsePlan(kLivenessCell + more);
-    plan_.mutable_knobs()->set_requests_inflight_max(requests_inflight_max);
     hears_ = std::move(hears);
     for (uint32_t id = 1; id <= plan_.replicas(); ++id) configs_.push_back(MakeServerConfig(plan_, ReplicaId(id)));
     client_ = MakeClientConfig(plan_, 1);
@@ -248,7 +247,6 @@ TEST_F(LivenessTest, AMajorityHasToWinAnElection) {
   EXPECT_TRUE(WatchUntil(60 * kSecond).ends_with("20 elections have failed"));
 }
 
-// Calls have no deadline meanwhile, so only this rule notices.
 TEST_F(LivenessTest, ALeaderHasToCommitItsEntries) {
   Run(0, [this](ProcessId, const Message& message) {
     const auto* const append = message.As<v1::AppendRequest>();
@@ -281,12 +279,12 @@ TEST_F(LivenessTest, ALinkIsHealthyWhileASyncAndItsWholeRoundTripFit) {
 // The client waits 320 ms for a silent server.
 TEST_F(LivenessTest, ADistantClientHasToBeAnswered) {
   Run(0, NoRequests, R"(fault { kind: SLOW_LINK from: "c1" to: "r*" amount: 150000000 both_ways: true })");
-  EXPECT_NE(WatchUntil(30 * kSecond).find("is not answered"), std::string::npos);
+  EXPECT_NE(WatchUntil(120 * kSecond).find("is not answered"), std::string::npos);
 }
 
 TEST_F(LivenessTest, AClientBeyondItsLimitMayWait) {
   Run(0, NoRequests, R"(fault { kind: SLOW_LINK from: "c1" to: "r*" amount: 160000000 both_ways: true })");
-  EXPECT_EQ(WatchUntil(30 * kSecond), "");
+  EXPECT_EQ(WatchUntil(120 * kSecond), "");
 }
 
 TEST_F(LivenessTest, AFastClockLowersTheLimitOfItsClient) {
@@ -333,102 +331,40 @@ TEST(BytesTimeTest, AllowsForEachLimitOfSpeed) {
 
 TEST_F(LivenessTest, AClientThatReachesTheMasterHasToBeAnswered) {
   Run(0, NoRequests, R"(fault { kind: CUT from: "r1" to: "r*" })");
-  const std::string overdue = WatchUntil(30 * kSecond);
+  const std::string overdue = WatchUntil(120 * kSecond);
   EXPECT_NE(overdue.find("call OPEN /a is not answered"), std::string::npos) << overdue;
 }
 
-TEST_F(LivenessTest, ABacklogExcusesNoCallWhileTheMasterAnswersNoneOfIt) {
-  Run(0, NoRequests, R"(operation { kind: SET client: "c1" at_ns: 1000000000 path: "/b" })", /*requests_inflight_max=*/2);
-  const std::string overdue = WatchUntil(30 * kSecond);
-  EXPECT_NE(overdue.find("call OPEN /a is not answered"), std::string::npos) << overdue;
+// The client's call begins at second 1.
+TEST_F(LivenessTest, ACallIsSlowAtItsDeadlineAndStuckAtFourTimesThat) {
+  Run(0, NoRequests);
+  EXPECT_NE(WatchUntil(59 * kSecond).find("call OPEN /a is not answered"), std::string::npos);
+  ASSERT_TRUE(reporter_.slow().has_value());
+  const Duration deadline = FindMasterTime(*world_, 3) + EntriesTime(*world_, 1);
+  EXPECT_GT(reporter_.slow()->at, kSecond + deadline);
+  EXPECT_LT(reporter_.slow()->at, 1'300 * kMillisecond + deadline);
+  EXPECT_GT(world_->now(), kSecond + 4 * deadline);
+  EXPECT_LT(world_->now(), 1'300 * kMillisecond + 4 * deadline);
 }
 
-// The client's call is never answered, while other requests are.
-class QueuedCallTest : public LivenessTest {
- protected:
-  // The requests 101 to 103 are older than the call.
-  QueuedCallTest() {
-    Run(0, NoRequests);
-    for (const uint64_t id : {101, 102, 103}) Send(id);
-  }
-
-  void Send(uint64_t id) {
-    Effects effects;
-    effects.Send<v1::Request>(ConnId(1)).set_id(id);
-    calls_->Stepped(/*client=*/3, effects);
-  }
-
-  // Returns after how many of the responses to `ids` the call is reported. They come at 3/4 of its allowed wait, and each request
-  // is sent, or sent again, just before its response.
-  size_t ResponsesUntilReport(const std::vector<uint64_t>& ids) {
-    Time at = 2 * kSecond;
-    size_t responses = 0;
-    while (WatchUntil(at).empty() && responses < ids.size()) {
-      v1::Reply reply;
-      reply.set_id(ids[responses++]);
-      Send(reply.id());
-      calls_->Delivered(/*from=*/0, /*client=*/3, {MessageKind::kReply, &reply});
-      at += FindMasterTime(*world_, 3) * 3 / 4;
-    }
-    return responses;
-  }
-};
-
-TEST_F(QueuedCallTest, MayWaitOnlyBehindOlderRequests) { EXPECT_EQ(ResponsesUntilReport({101, 102, 103, 104, 105, 106}), 4U); }
-
-TEST_F(QueuedCallTest, MayNotWaitBehindASecondCopyOfARequest) { EXPECT_EQ(ResponsesUntilReport({101, 101, 101, 101}), 2U); }
-
-// The client's call is never answered. Its Pings have 160 ms.
-class ReconnectingClientTest : public LivenessTest {
- protected:
-  // Returns whether the call is reported within 30 s, if the client gives up 30 connections at first.
-  bool IsReported(uint32_t request_rate, Duration delay) {
-    Run(0, NoRequests, "fault { kind: SLOW_LINK from: 'c1' to: 'r*' both_ways: true amount: " + std::to_string(delay) + " }");
-    plan_.mutable_knobs()->set_request_rate(request_rate);
-    EXPECT_EQ(WatchUntil(5 * kSecond), "");
-    Effects closes;
-    closes.Close(ConnId(1), CloseReason::kStalled);
-    for (int i = 0; i < 30; ++i) calls_->Stepped(/*client=*/3, closes);
-    return !WatchUntil(30 * kSecond).empty();
-  }
-};
-
-TEST_F(ReconnectingClientTest, MayWaitASecondForEachConnectionOnASlowLinkWithARateLimit) {
-  EXPECT_FALSE(IsReported(/*request_rate=*/6, 90 * kMillisecond));
-  EXPECT_NE(WatchUntil(59 * kSecond).find("is not answered"), std::string::npos);
+TEST_F(LivenessTest, ACallThatIsAnsweredLateIsOnlySlow) {
+  const auto hears = [this](ProcessId, const Message& message) {
+    return NoRequests(0, message) || world_->now() > 2 * FindMasterTime(*world_, 3);
+  };
+  Run(0, hears);
+  EXPECT_EQ(WatchUntil(59 * kSecond), "");
+  EXPECT_TRUE(reporter_.slow().has_value());
 }
 
-TEST_F(ReconnectingClientTest, MayNotWaitOnAQuickLink) { EXPECT_TRUE(IsReported(/*request_rate=*/6, 70 * kMillisecond)); }
-
-TEST_F(ReconnectingClientTest, MayNotWaitWithoutARateLimit) { EXPECT_TRUE(IsReported(/*request_rate=*/0, 90 * kMillisecond)); }
-
-// The client's call is never answered. The resolver has given `answer` until just before the call.
-class ResolvingClientTest : public LivenessTest {
- protected:
-  // Returns when the call is reported.
-  Time ReportedAt(const std::string& answer) {
-    Run(2 * kSecond, NoRequests, "fault { kind: RESOLVER from: 'c1' to: 'r*' for_ns: 1500000000 answer: " + answer + " }");
-    const std::string overdue = WatchUntil(59 * kSecond);
-    EXPECT_NE(overdue.find("is not answered"), std::string::npos) << overdue;
-    return world_->now();
-  }
-};
-
-TEST_F(ResolvingClientTest, MaySearchThreeTimesAsLongIfAServerHasMoved) {
-  const Time reported_at = ReportedAt("NEW_ADDRESS");
-  EXPECT_GT(reported_at, 2 * FindMasterTime(*world_, 3));
-  EXPECT_LT(reported_at, 3 * FindMasterTime(*world_, 3) + 3 * kSecond);
-  EXPECT_EQ(Find().value_or(Obstacle()).moved_name_time, MovedNameTime(*world_, 3));
-}
-
-TEST_F(ResolvingClientTest, MayNotSearchLongerIfNoneHas) {
-  const Time reported_at = ReportedAt("RIGHT_ADDRESS");
-  EXPECT_LT(reported_at, FindMasterTime(*world_, 3) + 3 * kSecond);
+TEST_F(LivenessTest, ACallThatIsAnsweredInTimeIsNotSlow) {
+  Run(0, Everything);
+  EXPECT_EQ(WatchUntil(20 * kSecond), "");
+  EXPECT_FALSE(reporter_.slow().has_value());
 }
 
 TEST_F(LivenessTest, AClientThatIsCutOffMayWait) {
   Run(0, NoRequests, R"(fault { kind: CUT from: "r*" to: "c1" })");
-  EXPECT_EQ(WatchUntil(30 * kSecond), "");
+  EXPECT_EQ(WatchUntil(120 * kSecond), "");
 }
 
 TEST_F(LivenessTest, ACalmWithACoreSparesOnlyTheCore) {
@@ -468,14 +404,6 @@ TEST_F(LivenessTest, ADeadlineGrowsOnlyWithItsOwnCause) {
   EXPECT_EQ(DeadlineOf(Awaited::kLapse, *world_), lapse);
 }
 
-TEST_F(LivenessTest, ALearnerMayLagOnlyForTheOperationsThatHaveBegun) {
-  Run(500 * kMillisecond, NoRequests);
-  EXPECT_EQ(BacklogTime(*world_), 0);
-  AdvanceTo(2 * kSecond);
-  EXPECT_EQ(BacklogTime(*world_), EntriesTime(*world_, 4));
-  EXPECT_EQ(DeadlineOf(Awaited::kCatchUp, *world_), CatchUpTime(*world_) + BacklogTime(*world_));
-}
-
 TEST_F(LivenessTest, OnlyZooKeeperSessionsInALimitedCellLengthenTheWaitForAVacancy) {
   Run(5 * kSecond, Everything);
   const Duration plain = WorkTime(*world_);
@@ -490,23 +418,7 @@ TEST_F(LivenessTest, OnlyZooKeeperSessionsInALimitedCellLengthenTheWaitForAVacan
 TEST_F(LivenessTest, AZooKeeperClientThatReachesTheLeaderNeedsAResponse) {
   const auto no_zookeeper = [](ProcessId, const Message& message) { return message.kind != MessageKind::kZkSegment; };
   Run(kSecond, no_zookeeper, R"(operation { kind: ZK_READ client: "c1" at_ns: 11000000000 path: "/z" })");
-  EXPECT_TRUE(WatchUntil(40 * kSecond).starts_with("the ZooKeeper client c1"));
-}
-
-// The followers hear no entries from second 11 to second 13.
-TEST_F(LivenessTest, AZooKeeperClientWaitsLongerOnlyWhileNothingCommits) {
-  const auto hears = [this](ProcessId, const Message& message) {
-    const auto* const append = message.As<v1::AppendRequest>();
-    const bool stalls = world_->now() >= 11 * kSecond && world_->now() < 13 * kSecond;
-    return message.kind != MessageKind::kZkSegment && !(stalls && append != nullptr && !append->entries().empty());
-  };
-  Run(kSecond, hears, R"(
-    operation { kind: SET client: "c1" at_ns: 11000000000 path: "/a" }
-    operation { kind: ZK_READ client: "c1" at_ns: 11000000000 path: "/z" })");
-  EXPECT_TRUE(WatchUntil(40 * kSecond).starts_with("the ZooKeeper client c1"));
-  const Duration extension = world_->now() - 11 * kSecond - ZooKeeperConnectTime(*world_, 3);
-  EXPECT_GT(extension, 2 * kSecond);
-  EXPECT_LT(extension, 4 * kSecond);
+  EXPECT_TRUE(WatchUntil(190 * kSecond).starts_with("the ZooKeeper client c1"));
 }
 
 }  // namespace

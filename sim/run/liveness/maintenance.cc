@@ -94,6 +94,7 @@ std::optional<Obstacle> Maintenance::Happened(Time at, absl::Span<const CoreEven
     }
     if (event.kind != CoreEvent::kBecameLeader) continue;
     const Time transferred_at = std::exchange(transferred_at_, kNever);
+    if (std::exchange(awaits_election_, false)) continue;
     if (transferred_at == kNever) return Obstacle{kMaintenance, "the master has changed without a transfer"};
     // The invitation, the request for a vote and the vote may each cross regions.
     const Duration allowed = ElectionMinOf(plan_) + 3 * LongestLinkDelay(plan_);

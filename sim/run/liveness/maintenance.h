@@ -29,6 +29,8 @@ class Maintenance {
   std::optional<v1::Command> Next();
   // What a replica reported in a step while a command is carried out; returns what is wrong with it.
   std::optional<Obstacle> Happened(Time at, absl::Span<const CoreEvent> events);
+  // A fault has stopped the master, so the next one is elected without a transfer.
+  void MasterFailed() { awaits_election_ = true; }
   // What is still switched off after the last command. REQUIRES: as Next.
   std::optional<Obstacle> FindSwitchedOff() const;
 
@@ -44,6 +46,7 @@ class Maintenance {
   Stage stage_ = Stage::kRepair;
   Time transferred_at_ = kNever;  // kNever: no successor is awaited
   Term transferred_in_;
+  bool awaits_election_ = false;
 };
 
 }  // namespace bramah::sim

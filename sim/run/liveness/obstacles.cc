@@ -79,8 +79,7 @@ std::optional<Obstacle> FindClientObstacle(const World& world) {
     std::string what = actor.Describe();
     const std::string_view checker = TakeChecker(what, kProgress);
     const bool of_plan = actor.tasks() > 0 || actor.calling();
-    return Obstacle{checker, absl::StrCat(world.NameOf(id), ": ", what), of_plan ? Awaited::kWork : Awaited::kService,
-                    MovedNameTime(world, id)};
+    return Obstacle{checker, absl::StrCat(world.NameOf(id), ": ", what), of_plan ? Awaited::kWork : Awaited::kService};
   }
   return std::nullopt;
 }
@@ -205,7 +204,7 @@ Duration DeadlineOf(Awaited awaited, const World& world) {
       // Replicas that have just started do not yet know how long the leases have grown.
       return SettlingTime(plan) + CatchUpTime(world) + std::max(LapseTime(world), timing.lease_max);
     case Awaited::kCatchUp:
-      return CatchUpTime(world) + BacklogTime(world) + LongestFaultTail(plan);
+      return CatchUpTime(world) + LongestFaultTail(plan);
     case Awaited::kWork:
     case Awaited::kEvents:
       return WorkTime(world);

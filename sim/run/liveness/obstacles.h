@@ -38,9 +38,6 @@ inline constexpr std::string_view kProgress = "liveness.progress";
 inline constexpr std::string_view kStable = "liveness.stable";
 inline constexpr std::string_view kDrain = "liveness.drain";
 
-// Why a client's wait is not judged during its MovedNameTime.
-inline constexpr std::string_view kDialsFormerAddress = "some dials of the client go to where a server was before it moved";
-
 enum class Awaited : uint8_t { kRestart, kMaster, kCatchUp, kWork, kService, kLapse, kZooKeeper, kEvents };
 
 // What is still in the way of a settled world.
@@ -48,7 +45,6 @@ struct Obstacle {
   std::string_view checker;  // one of these, event.delivery, or one that a service names
   std::string what;
   Awaited awaited = Awaited::kCatchUp;
-  Duration moved_name_time = 0;  // The MovedNameTime of the client that is in the way.
 };
 
 // Of the replicas that lead, the one with the latest term.

@@ -56,8 +56,7 @@ std::optional<Obstacle> FindEndingSession(const World& world, ProcessId client) 
 }  // namespace
 
 void LivenessPhase::Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects& effects) {
-  if (world_.IsStranger(process)) return;
-  if (!world_.IsReplica(process)) return calls_.Stepped(process, effects);
+  if (world_.IsStranger(process) || !world_.IsReplica(process)) return;
   if (calm_.has_value()) ReportIf(calm_->Happened(at, effects.events()));
   if (maintenance_.has_value()) ReportIf(maintenance_->Happened(at, effects.events()));
   for (const CoreEvent& event : effects.events()) {
@@ -66,7 +65,7 @@ void LivenessPhase::Stepped(Time at, ProcessId process, const Node&, const Input
       calls_.Rechecked(event.session);
     if (event.kind == CoreEvent::kBecameCandidate) majority_.Campaigned(process, event.term);
     if (event.kind == CoreEvent::kCommitAdvanced) majority_.Committed(process);
-    if (event.kind == CoreEvent::kTransferred) left_.erase(Awaited::kMaster);  // The successor waits for dead caches anew.
+    if (event.kind == CoreEvent::kTransferred) waits_.erase(Awaited::kMaster);  // The successor waits for dead caches anew.
     if (event.kind == CoreEvent::kSessionClosing) calls_.BeganToClose(process, event.session);
   }
 }
@@ -74,7 +73,7 @@ void LivenessPhase::Stepped(Time at, ProcessId process, const Node&, const Input
 void LivenessPhase::Ordered(Time, ProcessId, const Application::Order& order) {
   ordered_ = order.code;
   ordering_ = 0;
-  left_.clear();  // it may have changed the master, which renews the leases of dead clients
+  waits_.clear();  // it may have changed the master, which renews the leases of dead clients
 }
 
 void LivenessPhase::Lifted(Time) {
@@ -108,6 +107,15 @@ void LivenessPhase::Crashed(Time at, ProcessId process, bool) {
   look_at_ = at;
   if (world_.IsReplica(process)) return majority_.Disturbed(process);
   if (!world_.IsStranger(process)) calls_.Crashed(process);
+}
+
+// Garbled digests stay in memory. They show only once their senders are a majority, which may be after others have been removed.
+void LivenessPhase::Halted(Time at, ProcessId process, const Effects::HaltOp& halt) {
+  if (halt.why != HaltReason::kDivergedState || !world_.IsReplica(process)) return;
+  const replica::ServerView& view = *ServerAt(world_, process);
+  if (!world_.GarblerOf(process).HasMisreadMajorityOf(*view.configuration) || view.role != replica::Role::kLeader) return;
+  if (calm_.has_value()) calm_.emplace(plan_, at, calm_until_);
+  if (maintenance_.has_value()) maintenance_->MasterFailed();
 }
 
 void LivenessPhase::Delivered(Time, ProcessId from, ProcessId to, const Message& message) {
@@ -210,7 +218,7 @@ void LivenessPhase::CountSettled() {
 }
 
 bool LivenessPhase::Settle(const std::function<std::optional<Obstacle>()>& more) {
-  left_.clear();
+  waits_.clear();
   sessions_.ForgetTrusted();
   for (Time look = world_.now();; look += kLook) {
     if (!advance_(look)) return false;
@@ -221,18 +229,19 @@ bool LivenessPhase::Settle(const std::function<std::optional<Obstacle>()>& more)
       CountSettled();
       return true;
     }
-    const auto [left, begins] = left_.try_emplace(obstacle->awaited);
-    if (begins) left->second = DeadlineOf(obstacle->awaited, world_) + ordering_;
-    left->second -= kLook;
-    if (left->second >= 0) continue;
-    if (left->second + obstacle->moved_name_time >= 0) {
-      reporter_->NotJudged("liveness.progress", kDialsFormerAddress);
+    const auto [at, begins] = waits_.try_emplace(obstacle->awaited);
+    Wait& wait = at->second;
+    if (begins) wait.deadline = DeadlineOf(obstacle->awaited, world_) + ordering_;
+    wait.lasted += kLook;
+    if (wait.lasted <= wait.deadline) continue;
+    const std::string what = absl::StrCat("the deadline for ", NameOf(obstacle->awaited), " has passed ",
+                                          (look - plan_.duration_ns()) / kMillisecond,
+                                          " ms after the last fault: ", WithLikelyCause(obstacle->what));
+    if (wait.lasted <= kStuckFactor * wait.deadline) {
+      reporter_->Slow(obstacle->checker, look, what);
       continue;
     }
-    reporter_->Report(
-        obstacle->checker, look,
-        absl::StrCat("the deadline for ", NameOf(obstacle->awaited), " has passed ", (look - plan_.duration_ns()) / kMillisecond,
-                     " ms after the last fault: ", WithLikelyCause(obstacle->what)));
+    reporter_->Report(obstacle->checker, look, what);
     return !reporter_->failed();  // one that is ignored leaves the history to be judged
   }
 }

@@ -57,11 +57,17 @@ class LivenessPhase : public Observer {
   void FaultEnded(Time, const Strike&) override { LookAtFaults(); }
   void Resumed(Time at, ProcessId) override { look_at_ = at; }
   void Crashed(Time at, ProcessId process, bool) override;
+  void Halted(Time at, ProcessId process, const Effects::HaltOp& halt) override;
   void Delivered(Time, ProcessId from, ProcessId to, const Message& message) override;
-  void Due(Time, ProcessId, const v1::Operation&, bool) override { left_.clear(); }
+  void Due(Time, ProcessId, const v1::Operation&, bool) override { waits_.clear(); }
   void Restored(Time, const cell::Cell&) override { sessions_ = LiveSessions(); }
 
  private:
+  struct Wait {
+    Duration deadline = 0;
+    Duration lasted = 0;
+  };
+
   void LookAtFaults();
   // Adds to the text of an obstacle what the plan itself does to prevent progress, if anything.
   std::string WithLikelyCause(const std::string& what) const;
@@ -104,7 +110,7 @@ class LivenessPhase : public Observer {
   Time look_at_ = 0;
   bool faults_changed_ = true;  // since the last look
   Time calm_until_ = 0;         // no fault is in force before
-  std::map<Awaited, Duration> left_;  // of the deadlines that have begun; each runs while its obstacle is the first
+  std::map<Awaited, Wait> waits_;  // those that have begun; each runs while its obstacle is the first
 };
 
 }  // namespace bramah::sim

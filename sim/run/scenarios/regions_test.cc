@@ -38,25 +38,41 @@ class AcrossRegionsTest : public testing::Test {
   std::vector<std::string> lines_;
 };
 
-// The client restarts beside the stranger. It waits 250 ms for its own cell, which needs 400 ms, and then looks for
-// the master of the wrong cell.
-TEST(StrangerInRegionTest, MisleadsAClientThatIsFarFromItsCellOnlyAtFullStrength) {
-  v1::Plan plan = ParsePlan(kReplicasApart + NetworkOfTriangle(200 * kMillisecond) + R"(
-      duration_ns: 20000000000 knobs { election_min_ns: 1000000000 }
-      fault { kind: CRASH_PROCESS process: "c1" at_ns: 1 for_ns: 10000000000 }
-      fault { kind: STRANGER from: "c1" to: "r1" at_ns: 9000000000 }
-      operation { kind: SET client: "c1" at_ns: 15000000000 path: "/a" })").value();
+// A client that has taken the stranger's cell for its own gets a session only after all faults have ended.
+void ExpectMisledOnlyAtFullStrength(v1::Plan plan, const std::string& why_spared) {
   Time opened_at = 0;
   RunOptions options;
   options.timeline = [&opened_at](Time at, const std::string& line) {
     if (line.find("c1 opened session") != std::string::npos) opened_at = at;
   };
+  plan.set_full_strength(true);
   RunPlan(plan, options);
   EXPECT_GT(opened_at, plan.duration_ns());
   plan.set_full_strength(false);
   const RunResult spared = RunPlan(plan, options);
   EXPECT_LT(opened_at, plan.duration_ns());
-  EXPECT_THAT(spared.weakened, testing::ElementsAre("STRANGER spared c1, whose own cell is much farther away"));
+  EXPECT_THAT(spared.weakened, testing::ElementsAre("STRANGER spared c1, " + why_spared));
+}
+
+// The client restarts beside the stranger. It waits 250 ms for its own cell, which needs 400 ms, and then looks for
+// the master of the wrong cell.
+TEST(StrangerInRegionTest, MisleadsAClientThatIsFarFromItsCellOnlyAtFullStrength) {
+  const v1::Plan plan = ParsePlan(kReplicasApart + NetworkOfTriangle(200 * kMillisecond) + R"(
+      duration_ns: 20000000000 knobs { election_min_ns: 1000000000 }
+      fault { kind: CRASH_PROCESS process: "c1" at_ns: 1 for_ns: 10000000000 }
+      fault { kind: STRANGER from: "c1" to: "r1" at_ns: 9000000000 }
+      operation { kind: SET client: "c1" at_ns: 15000000000 path: "/a" })").value();
+  ExpectMisledOnlyAtFullStrength(plan, "whose own cell is much farther away");
+}
+
+TEST(StrangerInRegionTest, MisleadsAClientOfAnOverloadedCellOnlyAtFullStrength) {
+  const v1::Plan plan = ParsePlan(R"(version: 1 duration_ns: 20000000000 replicas: 3 clients: 1
+      network { delay_max_ns: 1000000 }
+      fault { kind: CRASH_PROCESS process: "c1" at_ns: 1 for_ns: 10000000000 }
+      fault { kind: STRANGER from: "c1" to: "r1" at_ns: 9000000000 }
+      fault { kind: SLOW_CPU process: "r*" at_ns: 9000000000 for_ns: 3000000000 amount: 500000000 }
+      operation { kind: SET client: "c1" at_ns: 15000000000 path: "/a" })").value();
+  ExpectMisledOnlyAtFullStrength(plan, "whose own cell was overloaded");
 }
 
 // With so little randomness in their timeouts, the replicas split their votes as long as messages are slow.
