@@ -142,6 +142,31 @@ TEST_F(CampaignTest, ASweepEndsWithAFewLinesAndKeepsTheRestForDetails) {
               HasSubstr("; as the plan expects, violated: sequencer.fencing\n"));
 }
 
+TEST_F(CampaignTest, OnlyTheWholeCampaignOfAPlanWithoutEffectIsInconclusive) {
+  const std::string plan = scratch_ + "/idle.plan";
+  std::ofstream(plan) << "duration: 3s replicas: 3 fault { kind: CRASH_MACHINE process: 'master' at: 100ms }";
+  const std::vector<std::string> line = {"sim", "run", "--plan", plan, "--seeds", "0..2"};
+  EXPECT_EQ(Run(line).code, 2);
+  EXPECT_EQ(Run(With(line, {"--set", "fault.0.at=2s"})).code, 0);
+  for (const char* shard : {"0/2", "1/2"}) EXPECT_EQ(Run(With(line, {"--out", Dir(), "--shard", shard})).code, 0);
+  EXPECT_EQ(Merged()["verdict"], "inconclusive");
+  EXPECT_EQ(Merged()["without_effect"][0]["part"], "fault[0], CRASH_MACHINE");
+  EXPECT_THAT(Run({"sim", "compare", "--plan", plan, "--seeds", "0..2", "--vary", "fault.0.at=100ms,2s"}).out,
+              HasSubstr("100ms: no effect with any seed: fault[0], CRASH_MACHINE"));
+}
+
+TEST_F(CampaignTest, AnOptionWithoutEffectIsRefusedByItsName) {
+  const std::string plan = scratch_ + "/load.plan";
+  std::ofstream(plan) << "duration: 3s replicas: 1 clients: 1 workload { kind: SET every: 1s } workload { kind: LOCK every: 1s }";
+  const auto run = [&](const std::vector<std::string>& more) { return Run(With({"sim", "plan", plan}, more)); };
+  EXPECT_THAT(run({"--set", "cache_handles=true"}).err, HasSubstr("knobs.cache_handles: has no effect"));
+  EXPECT_THAT(run({"--set", "workload.0.hold=1s"}).err, HasSubstr("workload[0].hold: has no effect"));
+  EXPECT_THAT(run({"--set", "workload.1.at_path=true"}).err, HasSubstr("workload[1].at_path: applies only to"));
+  EXPECT_EQ(run({"--set", "workload.hold=1s"}).code, 0);
+  EXPECT_THAT(Run({"sim", "compare", "--plan", plan, "--seeds", "0..1", "--vary", "replicas=1,3", "--log-y"}).err,
+              HasSubstr("--log-y has no effect"));
+}
+
 TEST_F(CampaignTest, TheReproLineOfEachProfileNamesThatProfile) {
   const nlohmann::json report = JsonOfRun(
       {"sim", "run", "--seeds", "0..4", "--duration", "2s", "--profile", "each", "--durability", "no", "--held-to-always"});

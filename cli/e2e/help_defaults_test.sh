@@ -94,13 +94,16 @@ of_the_simulator() {
   for seed in {0..59}; do bramah sim plan "$seed" > "plan$seed"; done
   says "sim run" --replicas "default: 1 to 5, chosen by the seed"
   [[ $(drawn founders) =~ ^(unset )?[1-5](\ [1-5])+$ ]] || fail "the numbers of initial members are $(drawn founders)"
-  says "sim run" --clients "default: 1 to 20, chosen by the seed"
+  says "sim run" --clients "default: chosen by the seed and the profile, mostly 1 to 20"
   [[ $(drawn clients) =~ ^1\ .*\ 20$ ]] || fail "the numbers of clients are $(drawn clients)"
   says "sim run" --reads "default: chosen by the seed"
   [ "$(grep -hc 'quorum_reads: true' plan* | sort -u | xargs)" = "0 1" ] || fail "all seeds read in the same way"
-  says "sim run" --durability "default: always, unless the profile sets it"
+  says "sim run" --durability "default: chosen by the seed, mostly always"
+  [ "$(grep -l durability plan* | wc -l)" -lt 30 ] || fail "most seeds do not always sync"
   if bramah sim plan 7 --profile failover | grep durability; then fail "the profile failover does not always sync"; fi
   bramah sim plan 7 --profile unsynced | grep durability
+  says "sim run" --duration "default: up to 1m, chosen by the seed"
+  [ "$(drawn duration_ns | grep -o "[0-9]*$")" -le 60000000000 ] || fail "the durations are $(drawn duration_ns)"
   says "sim run" --max-failures "default: 100 with --out, else 0"
   echo 'replicas: 1  clients: 1  duration: 1s  expect { outage_max: 1ms }' > a.plan
   echo 'fault { kind: CRASH_MACHINE process: "r1" at: 500ms }' >> a.plan

@@ -91,6 +91,16 @@ ordered_json GroupsJson(const Tally& tally, const ReportArgs& args) {
   return groups;
 }
 
+// One shard of several cannot tell that a part has no effect with any seed.
+ordered_json WithoutEffectJson(const Tally& tally, const ReportArgs& args) {
+  const CampaignHeader& header = args.files.front().header;
+  ordered_json parts = ordered_json::array();
+  if (tally.without_effect().empty() || (header.seeds.shards > 1 && !args.other_shards)) return parts;
+  const std::string repro = ReproOfSeed(header, tally.Seeds().front());
+  for (const std::string& part : tally.without_effect()) parts.push_back({{"part", part}, {"repro", repro}});
+  return parts;
+}
+
 void AddCoverageJson(const Tally& tally, const CampaignHeader& header, ordered_json& json) {
   const std::vector<uint64_t> seeds = tally.Seeds();
   ordered_json missing = ordered_json::array();
@@ -133,6 +143,23 @@ void PrintGroups(const ordered_json& groups) {
       if (!TextAt(group, file).empty()) absl::PrintF("    %s: %s\n", file, TextAt(group, file));
     }
   }
+}
+
+void PrintSlow(const ordered_json& slow) {
+  for (const ordered_json& wait : slow) {
+    absl::PrintF("seed %s: slow at %s: %s\n    %s\n", TextAt(wait, "seed_text"), TimeText(wait["at_ns"].get<Time>()),
+                 Escaped(sim::ReadableText(wait["message"])), TextAt(wait, "repro"));
+  }
+}
+
+void PrintWithoutEffect(const ordered_json& parts) {
+  for (size_t i = 0; i < std::min(parts.size(), kMissingListedMax); ++i) {
+    absl::PrintF("no effect with any seed: %s\n", TextAt(parts[i], "part"));
+  }
+  if (parts.size() > kMissingListedMax) {
+    absl::PrintF("no effect with any seed: %d more parts; see -o json\n", parts.size() - kMissingListedMax);
+  }
+  if (!parts.empty()) absl::PrintF("    to see why: %s\n", TextAt(parts[0], "repro"));
 }
 
 void PrintMissing(const ordered_json& missing) {
@@ -182,10 +209,13 @@ ordered_json ReportJson(const Tally& tally, const ReportArgs& args) {
     inconclusive.push_back(
         {{"seed", seed}, {"seed_text", std::to_string(seed)}, {"note", note}, {"repro", ReproOfSeed(header, seed)}});
   }
+  ordered_json slow = ordered_json::array();
+  for (const auto& [seed, wait] : tally.slow()) slow.push_back(ViolationJson(wait, seed, ReproOfSeed(header, seed)));
   std::set<std::string> ranges;
   for (const ResultFile& file : args.files) ranges.insert(absl::StrCat(file.header.seeds.first, "..", file.header.seeds.end));
   const ordered_json missing = MissingJson(tally, args);
-  const char* const if_complete = inconclusive.empty() ? "ok" : "inconclusive";
+  const ordered_json without_effect = WithoutEffectJson(tally, args);
+  const char* const if_complete = inconclusive.empty() && without_effect.empty() ? "ok" : "inconclusive";
   const char* const without_violation = missing.empty() ? if_complete : "incomplete";
   ordered_json json = {{"verdict", violations.empty() ? without_violation : "violation"},
                        {"seeds", ranges},
@@ -200,6 +230,8 @@ ordered_json ReportJson(const Tally& tally, const ReportArgs& args) {
                        {"violations", violations},
                        {"groups", GroupsJson(tally, args)},
                        {"inconclusive", inconclusive},
+                       {"without_effect", without_effect},
+                       {"slow", slow},
                        {"missing", missing},
                        {"dropped_lines", args.dropped_lines},
                        {"injected", InjectedText(tally)},
@@ -250,6 +282,8 @@ void PrintReport(const ordered_json& report, bool with_groups, bool with_details
       absl::PrintF("seed %s: inconclusive: %s\n    %s\n", TextAt(cut, "seed_text"), TextAt(cut, "note"), TextAt(cut, "repro"));
     }
   }
+  PrintSlow(report["slow"]);
+  PrintWithoutEffect(report["without_effect"]);
   PrintMissing(report["missing"]);
   if (!report["seeds_left_out"].empty()) absl::PrintF("%s\n", Escaped(LeftOutText(report["seeds_left_out"])));
   if (number("dropped_lines") > 0) absl::PrintF("%d torn or damaged lines were ignored\n", number("dropped_lines"));

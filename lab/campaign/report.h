@@ -47,7 +47,8 @@ int ExitCodeOf(const nlohmann::ordered_json& report);
 
 // Two lines for each violation of a result, or for an inconclusive one.
 void PrintFailure(std::FILE* out, const CampaignHeader& header, const SeedResult& result);
-// Prints the groups if `with_groups`, the missing seeds, and the summary: five lines, or all totals if `with_details`.
+// Prints the groups if `with_groups`, the slow seeds, the parts of a plan without effect, the missing seeds, and the summary:
+// five lines, or all totals if `with_details`.
 void PrintReport(const nlohmann::ordered_json& report, bool with_groups, bool with_details);
 
 }  // namespace bramah::lab

@@ -111,6 +111,12 @@ Probes ProbesByPosition(Probes::Words words) {
   return Probes(words);
 }
 
+sim::Violation FindingOf(const nlohmann::json& json) { return {json.at("checker"), json.at("at_ns"), json.at("message")}; }
+
+nlohmann::ordered_json FindingJson(const sim::Violation& found) {
+  return {{"checker", found.checker}, {"at_ns", found.at}, {"message", found.message}};
+}
+
 // Throws unless the fields exist with their types.
 SeedResult SeedResultOf(const nlohmann::json& json) {
   const auto text = [&json](const char* key) -> const std::string& { return json.at(key).get_ref<const std::string&>(); };
@@ -134,12 +140,13 @@ SeedResult SeedResultOf(const nlohmann::json& json) {
   run.excuses = {json.value("undetectable_mistakes", 0U), json.value("lossy_restores", 0U)};
   ReadFigures(json, run);
   run.note = json.value("note", "");
+  if (json.contains("slow")) run.slow = FindingOf(json.at("slow"));
+  result.without_effect = json.value("without_effect", result.without_effect);
   if (text("verdict") == VerdictName(sim::Verdict::kOk)) return result;
   run.verdict = sim::Verdict::kInconclusive;
   if (text("verdict") == VerdictName(sim::Verdict::kInconclusive)) return result;
   run.verdict = sim::Verdict::kViolation;
-  for (const nlohmann::json& found : json.at("violations"))
-    run.violations.push_back({found.at("checker"), found.at("at_ns"), found.at("message")});
+  for (const nlohmann::json& found : json.at("violations")) run.violations.push_back(FindingOf(found));
   if (run.violations.empty()) throw std::invalid_argument("no violation");
   return result;
 }
@@ -204,9 +211,9 @@ std::string FormatSeedResult(const SeedResult& result) {
   WriteFigures(run, json);
   WriteMeasures(run.measures, json);
   if (!run.note.empty()) json["note"] = run.note;
-  for (const sim::Violation& found : run.violations) {
-    json["violations"].push_back({{"checker", found.checker}, {"at_ns", found.at}, {"message", found.message}});
-  }
+  if (run.slow.has_value()) json["slow"] = FindingJson(*run.slow);
+  if (!result.without_effect.empty()) json["without_effect"] = result.without_effect;
+  for (const sim::Violation& found : run.violations) json["violations"].push_back(FindingJson(found));
   std::string line = JsonText(json);
   line.pop_back();
   return line + ChecksumEnd(line);

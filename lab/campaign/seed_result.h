@@ -21,6 +21,7 @@ struct SeedResult {
   bool left_out = false;  // its plan cannot take the values of --set; `run` is then inconclusive, and its note says why
   // In a parsed line: the probes that it names, which `run` lacks. The build that reads a line need not know them.
   std::vector<std::string> named_probes = {};
+  std::vector<std::string> without_effect = {};  // sim::Summary::WithoutEffect of a written plan
 };
 
 // The probes of `result` that are stored by name.

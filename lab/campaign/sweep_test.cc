@@ -95,6 +95,26 @@ TEST_F(SweepTest, FailuresOfOneCauseAreAGroupWithItsShortestSeed) {
   EXPECT_EQ(tally.inconclusive().at(7), "search limit");
 }
 
+TEST_F(SweepTest, APartOfAPlanIsWithoutEffectOnlyIfItIsInEverySeed) {
+  const Tally tally = TallyOf({0, 3}, 2, [](uint64_t seed) {
+    SeedResult result = Fake(seed);
+    result.without_effect = {"fault[0]", seed == 1 ? "fault[1]" : "fault[2]"};
+    return result;
+  });
+  EXPECT_EQ(tally.without_effect(), std::vector<std::string>{"fault[0]"});
+}
+
+TEST_F(SweepTest, ASlowSeedIsListedAndDoesNotFail) {
+  const Tally tally = TallyOf({0, 3}, 2, [](uint64_t seed) {
+    SeedResult result = Fake(seed);
+    if (seed == 1) result.run.slow = {"liveness.call", kSecond, "late"};
+    return result;
+  });
+  ASSERT_EQ(tally.slow().size(), 1U);
+  EXPECT_EQ(tally.slow().at(1).message, "late");
+  EXPECT_TRUE(tally.violations().empty());
+}
+
 TEST_F(SweepTest, StopsAtTheFirstViolationInSeedOrder) {
   args_.stop_on_first = true;
   EXPECT_EQ(TallyOf({0, 100}, 1).size(), 13U);

@@ -31,6 +31,10 @@ void Tally::Add(const SeedResult& result) {
   if (run.verdict == sim::Verdict::kOk && !run.note.empty()) ++totals_.partly_judged;
   if (run.verdict == sim::Verdict::kInconclusive) inconclusive_[result.seed] = run.note;
   for (const sim::Violation& violation : run.violations) AddViolation(result.seed, violation);
+  if (run.violations.empty() && run.slow.has_value()) slow_[result.seed] = *run.slow;
+  if (!without_effect_.has_value()) without_effect_ = result.without_effect;
+  std::erase_if(*without_effect_,
+                [&result](const std::string& part) { return std::ranges::count(result.without_effect, part) == 0; });
   AddCoverage(result);
 }
 

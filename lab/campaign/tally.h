@@ -5,6 +5,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -58,6 +59,10 @@ class Tally {
   const Figures& figures() const { return figures_; }
   const std::multimap<uint64_t, sim::Violation>& violations() const { return violations_; }
   const std::map<uint64_t, std::string>& inconclusive() const { return inconclusive_; }  // with their notes
+  // The seeds without a violation in which a wait has passed its deadline.
+  const std::map<uint64_t, sim::Violation>& slow() const { return slow_; }
+  // The parts of a written plan that had no effect with any seed.
+  std::vector<std::string> without_effect() const { return without_effect_.value_or(std::vector<std::string>()); }
   const std::map<GroupKey, FailureGroup>& groups() const { return groups_; }
   // The seeds whose plans cannot take the values of --set, with the reasons. They count as done, but in no total.
   const std::map<uint64_t, std::string>& left_out() const { return left_out_; }
@@ -75,6 +80,8 @@ class Tally {
   Figures figures_;
   std::multimap<uint64_t, sim::Violation> violations_;
   std::map<uint64_t, std::string> inconclusive_;
+  std::map<uint64_t, sim::Violation> slow_;
+  std::optional<std::vector<std::string>> without_effect_;  // absent before the first seed
   std::map<GroupKey, FailureGroup> groups_;
   std::map<uint64_t, std::string> left_out_;
   std::map<std::string, Reach> probes_;

@@ -11,6 +11,7 @@
 #include "lab/commands/plan_warnings.h"
 #include "net_real/base/input.h"
 #include "sim/check/checker_ids.h"
+#include "sim/plan/idle_fields.h"
 #include "ui/terminal/text.h"
 
 namespace bramah::lab {
@@ -105,7 +106,6 @@ void AddServerDefaults(v1::Knobs& knobs) {
 }
 
 void AddWrittenDefaults(v1::Plan& plan) {
-  if (plan.version() != 0) return;
   plan.set_version(1);
   plan.set_full_strength(true);
   AddServerDefaults(*plan.mutable_knobs());
@@ -119,6 +119,7 @@ void AddWrittenDefaults(v1::Plan& plan) {
     // A service may open its session only when it is first asked.
     if (workload.kind() != v1::Operation::ASK) workload.set_after_first_session(true);
   }
+  if (!plan.network().has_reorder()) plan.mutable_network()->set_reorder(false);
   if (plan.network().delay_max_ns() == 0 && plan.network().delay_min_ns() == 0) {
     plan.mutable_network()->set_delay_min_ns(100 * kMicrosecond);
     plan.mutable_network()->set_delay_max_ns(kMillisecond);
@@ -130,7 +131,11 @@ void AddWrittenDefaults(v1::Plan& plan) {
 }
 
 absl::Status CompleteWrittenPlan(v1::Plan& plan) {
-  AddWrittenDefaults(plan);
+  if (plan.version() == 0) {
+    AddWrittenDefaults(plan);
+    const std::vector<sim::IdleField> idle = sim::IdleFieldsOf(plan);
+    if (!idle.empty()) return idle.front().Refusal();
+  }
   for (int i = 0; i < plan.expect_size(); ++i) {
     const std::string& checker = plan.expect(i).violation();
     if (checker.empty() || sim::IsChecker(checker)) continue;

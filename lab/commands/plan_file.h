@@ -15,7 +15,7 @@ inline constexpr size_t kPlanBytesMax = 256 << 20;  // a day of a large cell is 
 
 // As sim::ParsePlan, with two conveniences. A field NAME_ns may be written as `NAME: 5s` or `NAME: "5s"`. A plan without a
 // version gets the current one, faults at full strength, and, unless it sets them, the server's default settings and an
-// ordinary network and disks.
+// ordinary network and disks. It must not set a field that has no effect.
 absl::StatusOr<v1::Plan> ParseWrittenPlan(std::string_view text);
 
 // The plan in a file; exit 65 for a bad one, 74 for one that cannot be read, 64 if `args` has flags that shape generated plans.

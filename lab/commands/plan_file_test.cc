@@ -36,6 +36,46 @@ TEST(PlanFileTest, ASavedPlanKeepsItsSettings) {
   EXPECT_EQ(ParseWrittenPlan(saved)->SerializeAsString(), sim::ParsePlan(saved)->SerializeAsString());
 }
 
+TEST(PlanFileTest, OnlyAWrittenPlanKeepsOrderByDefault) {
+  EXPECT_TRUE(sim::ForbidsReordering(ParseWrittenPlan("replicas: 3")->network()));
+  EXPECT_TRUE(sim::ForbidsReordering(ParseWrittenPlan(PlanFileText(*ParseWrittenPlan("replicas: 3")))->network()));
+  EXPECT_FALSE(sim::ForbidsReordering(ParseWrittenPlan("replicas: 3 network { reorder: true }")->network()));
+  EXPECT_FALSE(sim::ForbidsReordering(ParseWrittenPlan("version: 1 replicas: 3")->network()));
+}
+
+TEST(PlanFileTest, RefusesAFieldWithoutEffectUnlessThePlanWasSaved) {
+  struct Case {
+    std::string field;
+    std::string idle;
+    std::string effective;
+  };
+  const Case cases[] = {
+      {"knobs.cache_handles", "knobs { cache_handles: true }", "knobs { cache_handles: true client_cache: true }"},
+      {"knobs.cache_ready", "knobs { cache_ready: 1s }", "knobs { cache_ready: 1s client_cache: true }"},
+      {"knobs.proxy_clients_max", "knobs { proxy_clients_max: 2 }", "knobs { proxy_clients_max: 2 } proxies: 1"},
+      {"knobs.zk_timeout", "knobs { zk_timeout: 5s }", "knobs { zk_timeout: 5s } workload { kind: ZK_READ every: 1s }"},
+      {"network.late_ppm", "network { late_ppm: 5 }", "network { late_ppm: 5 late_max: 1s }"},
+      {"no_fencing", "no_fencing: true", "no_fencing: true workload { kind: LOCK every: 1s fenced: true }"},
+      {"fault[0].amount", "fault { kind: PAUSE process: 'r1' amount: 1s }", "fault { kind: SLOW_CPU process: 'r1' amount: 1s }"},
+      {"fault[0].for", "fault { kind: STOP_REPLICA process: 'r1' for: 1s }",
+       "fault { kind: CRASH_MACHINE process: 'r1' for: 1s }"},
+      {"cpu.accept_queue", "cpu { accept_queue: 4 }", "cpu { accept_queue: 4 accept: 1us }"},
+      {"superuser", "superuser: true", "superuser: true operators: 2"},
+      {"operation[0].path", "operation { kind: TRANSFER client: 'c1' path: '/f' }", "operation { kind: TRANSFER client: 'c1' }"},
+      {"workload[0].hold", "workload { kind: SET every: 1s hold: 1s }", "workload { kind: LOCK every: 1s hold: 1s }"},
+      {"workload[0].bytes", "workload { kind: GET every: 1s bytes: 9 }",
+       "workload { kind: GET every: 1s bytes: 9 create_files: true since: 3s }"},
+      {"operation[0].shared", "operation { kind: GET client: 'c1' path: '/f' shared: true }",
+       "operation { kind: LOCK client: 'c1' path: '/f' shared: true }"}};
+  const std::string cell = "duration: 5s replicas: 3 clients: 1 ";
+  for (const Case& each : cases) {
+    EXPECT_THAT(std::string(ParseWrittenPlan(cell + each.idle).status().message()),
+                testing::HasSubstr(each.field + ": has no effect without "));
+    EXPECT_EQ(ParseWrittenPlan(cell + each.effective).status(), absl::OkStatus());
+    EXPECT_EQ(ParseWrittenPlan("version: 1 " + cell + each.idle).status(), absl::OkStatus());
+  }
+}
+
 TEST(PlanFileTest, NamesTheLineOfADurationWithoutAUnit) {
   EXPECT_THAT(std::string(ParseWrittenPlan("replicas: 3\nduration: 5").status().message()),
               testing::StartsWith("line 2: duration: "));

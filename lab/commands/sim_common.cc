@@ -43,21 +43,24 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args, const std::function<void()>& af
                   "Number of initial members; spares are added (default: 1 to 5, chosen by the seed)")
       ->check(CLI::Range(1, kGeneratedFoundersMax))
       ->type_name("N");
-  verb.add_option("--clients", args.options.clients, "Number of clients (default: 1 to 20, chosen by the seed)")
+  verb.add_option("--clients", args.options.clients,
+                  "Number of clients (default: chosen by the seed and the profile, mostly 1 to 20)")
       ->check(CLI::Range(1, kGeneratedClientsMax))
       ->type_name("N");
   verb.add_option("--reads", args.reads, "Serve reads by leader lease or by quorum (default: chosen by the seed)")
       ->check(CLI::IsMember({"lease", "quorum"}))
       ->type_name("lease|quorum");
-  verb.add_option("--clocks", args.clocks, "Exceed the clock error bound in any profile; what relies on it is excused")
+  verb.add_option("--clocks", args.clocks, "Exceed the clock error bound; what relies on it is excused")
       ->check(CLI::IsMember({"lie"}))
       ->type_name("lie");
-  verb.add_option("--durability", args.durability, "Log sync mode (default: always, unless the profile sets it)")
+  verb.add_option("--durability", args.durability, "Log sync mode (default: chosen by the seed, mostly always)")
       ->check(CLI::IsMember({"always", "everysec", "no"}))
       ->type_name("always|everysec|no");
   verb.add_flag("--held-to-always", args.options.held_to_always, "Check the guarantees of --durability always in any mode");
-  AddDuration(verb, "--duration", &args.options.duration, "Simulated time until faults stop; some seeds shorten the default",
+  AddDuration(verb, "--duration", &args.options.duration,
+              "Simulated time until faults stop (default: up to 1m, chosen by the seed)",
               /*may_be_zero=*/false, sim::kTimeMax)
+      ->default_str("")
       ->each([&args](const std::string&) { args.options.exact_duration = true; });
   verb.add_option("--profile", args.options.profile, "Mix of faults and load; see below")->type_name("P");
   const std::vector<CLI::Option*> all = OwnOptions(verb);

@@ -79,6 +79,11 @@ std::optional<Failure> CheckCompareOutputs(const CompareArgs& args) {
       return Failure{net_real::kExitIo, "io", "cannot write " + output + ": " + folder + " is no directory", "create it first"};
     }
   }
+  const FigureOptions& figures = args.figures;
+  if (args.html.empty() && figures.svg.empty() && (!figures.x.empty() || figures.log_x || figures.log_y)) {
+    const std::string option = !figures.x.empty() ? "--x" : figures.log_x ? "--log-x" : "--log-y";
+    return UsageFailure(option + " has no effect without a plot", "add --svg DIR or --html FILE");
+  }
   if (!args.html.empty() && args.html == args.csv) return UsageFailure("--html and --csv name the same file", "name two files");
   return std::nullopt;
 }

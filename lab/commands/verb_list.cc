@@ -116,6 +116,7 @@ nlohmann::ordered_json KnobsJson() {
 }
 
 constexpr char kOtherFieldsNote[] =
+    "A plan that you write has other defaults for some knobs; 'sim plan FILE' shows them.\n"
     "--set and --vary also take the other fields of a plan, which 'sim list fields' shows: replicas, workload.rate for all\n"
     "workloads, or workload.0.rate for the first. Join fields that change together: delay_min+delay_max=5ms, or =1ms+5ms.";
 

@@ -33,11 +33,12 @@ namespace {
 // Which lines of the timeline are printed.
 struct TimelineFilter {
   Time from = 0;
+  bool from_given = false;
   Time to = 0;  // 0: no limit
   std::string process;
   std::string path;
 
-  bool IsSet() const { return from != 0 || to != 0 || !process.empty() || !path.empty(); }
+  bool IsSet() const { return from_given || to != 0 || !process.empty() || !path.empty(); }
   bool Takes(Time at, const std::string& line) const {
     if (at < from || (to != 0 && at > to)) return false;
     const sim::Subjects subjects = sim::SubjectsOf(line);
@@ -63,17 +64,26 @@ struct Replay {
   sim::Summary summary;
   Duration wall = 0;
 
-  std::vector<std::string> NeverHappened() const { return summary.NeverHappened(!result.violations.empty()); }
+  bool IsSlow() const { return result.violations.empty() && result.slow.has_value(); }
+  std::vector<std::string> NeverHappened() const {
+    std::vector<std::string> notes = summary.NeverHappened(!result.violations.empty());
+    if (!plan.full_strength() || !result.violations.empty() || result.expected.has_value()) return notes;
+    for (const std::string& part : summary.load().IdlePartsOf(plan)) notes.push_back(part + ", had no effect");
+    return notes;
+  }
 };
 
 nlohmann::ordered_json ReplayJson(const Replay& replay, const ReplayArgs& args) {
   nlohmann::ordered_json violations = nlohmann::ordered_json::array();
   for (const sim::Violation& violation : replay.result.violations)
     violations.push_back(ViolationJson(violation, replay.plan.seed(), ReproLine(args.sim)));
+  nlohmann::ordered_json slow = nlohmann::ordered_json::array();
+  if (replay.IsSlow()) slow.push_back(ViolationJson(*replay.result.slow, replay.plan.seed(), ReproLine(args.sim)));
   const double wall = Seconds(replay.wall);
   nlohmann::ordered_json json = {{"verdict", VerdictName(replay.result.verdict)},
                                  {"trace_hash", absl::StrCat(absl::Hex(replay.result.trace_hash, absl::kZeroPad16))},
                                  {"violations", violations},
+                                 {"slow", slow},
                                  {"events", replay.result.events},
                                  {"events_per_second", Ratio(static_cast<double>(replay.result.events), wall)},
                                  {"simulated_seconds", Seconds(replay.result.simulated)},
@@ -102,6 +112,9 @@ void PrintReplaySummary(const Replay& replay, const ReplayArgs& args) {
   if (!args.html.empty()) absl::PrintF("page: %s\n", Escaped(args.html));
   for (const sim::Violation& violation : replay.result.violations) {
     absl::PrintF("%s at %s: %s\n", violation.checker, TimeText(violation.at), Escaped(sim::ReadableText(violation.message)));
+  }
+  if (replay.IsSlow()) {
+    absl::PrintF("slow at %s: %s\n", TimeText(replay.result.slow->at), Escaped(sim::ReadableText(replay.result.slow->message)));
   }
   const std::string note = replay.result.note.empty() ? "" : " (" + Escaped(replay.result.note) + ")";
   const std::string hash = absl::StrCat(absl::Hex(replay.result.trace_hash, absl::kZeroPad16));
@@ -248,7 +261,7 @@ void AddSimReplayVerb(CLI::App& sim, Context& context, const SimArgs& defaults) 
   AddDuration(*verb, "--around", &args->around, "Open the HTML report at this simulated time, with the nearby steps in detail",
               /*may_be_zero=*/true)
       ->default_str("");
-  AddHangFlag(*verb, args->sim);
+  AddDuration(*verb, "--hang-after", &args->sim.hang_after, "With --html, report a step that takes this much wall-clock time");
   AddDuration(*verb, "--from", &args->filter.from, "Print the timeline, with calls, from this simulated time",
               /*may_be_zero=*/true);
   AddDuration(*verb, "--to", &args->filter.to, "Print the timeline, with calls, up to this simulated time")->default_str("");
@@ -259,8 +272,9 @@ void AddSimReplayVerb(CLI::App& sim, Context& context, const SimArgs& defaults) 
   verb->add_option("--trace", args->trace, "Write every step as a JSON line")->type_name("FILE");
   verb->add_option("--history", args->history, "Write the calls in Jepsen's EDN form, for Knossos")->type_name("FILE");
   AddInspectFlags(*verb, args->inspect, {verb->get_option("--html"), verb->get_option("--trace"), verb->get_option("--history")});
-  verb->add_flag("--paranoid", args->sim.run.paranoid, "Run full checks at role changes, crashes and every 64th step");
+  verb->add_flag("--paranoid", args->sim.run.paranoid, "Check whole states during the run, and each entry against a model");
   verb->callback([verb, args, &context] {
+    args->filter.from_given = verb->count("--from") > 0;
     args->around_given = verb->count("--around") > 0;
     args->hang_after_given = verb->count("--hang-after") > 0;
     context.run = [args, &context] { return RunReplay(context, *args); };

@@ -62,7 +62,7 @@ std::string RenderReport(nlohmann::ordered_json report, const char* page, const 
   constexpr size_t kListedMax = 200;
   report["page"] = page;
   report.erase("violations");
-  for (const char* key : {"groups", "inconclusive", "missing"}) {
+  for (const char* key : {"groups", "inconclusive", "slow", "without_effect", "missing"}) {
     if (!report.contains(key)) continue;
     nlohmann::ordered_json list = report[key];
     report[absl::StrCat(key, "_count")] = list.size();

@@ -91,7 +91,6 @@ class SweepRun {
     if (context_.json) {
       PrintIndentedJson(report);
     } else {
-      PrintPlanNotes();
       PrintReport(report, IsCampaign(), args_.details);
     }
     return interrupted && report["verdict"] == "incomplete" ? 128 + Interrupted() : ExitCodeOf(report);
@@ -234,8 +233,13 @@ class SweepRun {
       return result;
     }
     result.schedule = sim::HashOfSchedule(*plan);
-    const sim::RunOptions options = WithProgress(args_.sim.run, progress);
+    sim::RunOptions options = WithProgress(args_.sim.run, progress);
+    sim::Summary summary;
+    const bool is_written = given_.has_value() && given_->full_strength();
+    if (is_written) options.observers.push_back(&summary);
     result.run = sim::RunPlan(*plan, options);
+    const bool ran_to_its_end = result.run.verdict == sim::Verdict::kOk && !result.run.expected.has_value();
+    if (is_written && ran_to_its_end) result.without_effect = summary.WithoutEffect(*plan);
     if (seed % kRepeatEvery == 0) sim::CheckRepeatable(*plan, options, result.run);
     return result;
   }
@@ -281,27 +285,6 @@ class SweepRun {
     if (quiet_) return;
     progress_.Clear();
     if (!context_.json || IsCampaign()) PrintFailure(context_.json ? stderr : stdout, shard_.header, result);
-  }
-
-  // Of a plan that was given: the paths on which its calls fail, and the kinds of faults that struck with no seed.
-  void PrintPlanNotes() const {
-    if (!given_.has_value() || !tally_.profiles().contains("")) return;
-    const auto failed_paths = [this](JobProgress& progress) {
-      sim::Summary summary;
-      sim::RunOptions options = WithProgress(args_.sim.run, progress);
-      options.observers = {&summary};
-      sim::RunPlan(PlanOf(given_->seed()).value_or(*given_), options);
-      std::string notes;
-      for (const std::string& line : summary.FailedPaths()) notes += "note: with the plan's own seed, " + Escaped(line) + "\n";
-      return notes;
-    };
-    WorkerEnd end;
-    if (tally_.violations().empty()) absl::PrintF("%s", RunIsolated(failed_paths, args_.sim.hang_after, end).value_or(""));
-    for (int i = 0; i < given_->fault_size(); ++i) {
-      const v1::Fault::Kind kind = given_->fault(i).kind();
-      if (tally_.profiles().at("").struck[kind] > 0) continue;
-      absl::PrintF("note: fault[%d], %s, was not injected with any seed; replay one to see why\n", i, v1::Fault::Kind_Name(kind));
-    }
   }
 
   const Context& context_;

@@ -5,12 +5,14 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "bramah/fault_plans.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "lab/campaign/figures.h"
 #include "lab/commands/plan_file.h"
 #include "sim/shrink/shrink.h"
+#include "sim/trace/summary.h"
 
 namespace bramah::lab {
 namespace {
@@ -50,6 +52,61 @@ class WrittenPlanTest : public testing::Test {
   std::string timeline_;
   std::string summary_;
 };
+
+// Returns the parts without effect of a plan with these items, with its own seed.
+std::string PartsWithoutEffect(const std::string& items) {
+  const absl::StatusOr<v1::Plan> plan = ParseWrittenPlan("duration: 6s replicas: 3 clients: 2 " + items);
+  if (!plan.ok()) return std::string(plan.status().message());
+  sim::Summary summary;
+  sim::RunOptions options;
+  options.observers = {&summary};
+  EXPECT_EQ(sim::RunPlan(*plan, options).verdict, sim::Verdict::kOk);
+  return absl::StrJoin(summary.WithoutEffect(*plan), "; ");
+}
+
+TEST(WithoutEffectTest, NamesWhatNeverHappensOrOnlyFails) {
+  const std::string cut = "fault { kind: CUT from: 'c*' to: 'r*' both_ways: true at: 1ms } ";
+  const std::string set = "operation { kind: SET client: 'c1' path: '/f0' at: 3s } ";
+  const std::pair<std::string, std::string> cases[] = {
+      {"fault { kind: CRASH_MACHINE process: 'master' at: 100ms }", "fault[0], CRASH_MACHINE"},
+      {"operation { kind: LOCK client: 'c1' path: '/locks/l' at: 2s }", "operation[0], LOCK of /locks/l"},
+      {set + "operation { kind: GET client: 'c1' path: '/f0' at: 2s }", "operation[1], GET of /f0"},
+      {set + "operation { kind: GET client: 'c1' path: '/f0' at: 2s expect: 'NOT_FOUND' }", ""},
+      {set + "operation { kind: LIST client: 'c1' path: '/f0' at: 4s }", "operation[1], LIST of /f0"},
+      {cut + "workload { kind: SET every: 100ms }", "workload[0], SET"},
+      {cut + "workload { kind: SET in_flight: 4 }", "workload[0], SET"},
+      {"knobs { cell_bytes_max: 10000 } workload { kind: SET every: 200ms bytes: 50000 }", "workload[0], SET"},
+      {"workload { kind: GET every: 100ms }", "workload[0], GET"},
+      {"workload { kind: GET every: 100ms create_files: true since: 100ms }",
+       "workload[0].create_files, which did not finish before 'since'"},
+      {"workload { kind: ADD every: 100ms paths: 100 at_path: true create_files: true since: 3s }", ""},
+      {"workload { kind: GET every: 100ms paths: 500 create_files: true since: 3s }"
+       "fault { kind: CRASH_PROCESS process: 'c1' at: 500ms for: 100ms }",
+       ""},
+      {"operation { kind: LOCK client: 'c1' path: '/l' at: 2s hold: 3s } operation { kind: LOCK client: 'c2' path: '/l' at: 3s }"
+       "fault { kind: STOP_CLIENT process: 'c2' at: 4s }",
+       ""},
+      {"operation { kind: LOCK client: 'c1' path: '/l' at: 2s hold: 3s }"
+       "operation { kind: LOCK client: 'c2' path: '/l' at: 3s patience: 1s }",
+       ""}};
+  for (const auto& [items, parts] : cases) EXPECT_EQ(PartsWithoutEffect(items), parts) << items;
+}
+
+TEST(WithoutEffectTest, EachKindOfWorkloadCanHaveAnEffect) {
+  for (int number = 1; number <= v1::Operation::Kind_MAX; ++number) {
+    const auto kind = static_cast<v1::Operation::Kind>(number);
+    if (!v1::Operation::Kind_IsValid(number) || (sim::IsOrder(kind) && kind != v1::Operation::TRANSFER)) continue;
+    const std::string files = kind == v1::Operation::MAKE_DIRECTORY || kind == v1::Operation::EPHEMERAL ? "prefix: 'd'" : "";
+    const std::string workload = absl::StrCat("workload { every: 300ms since: 3s kind: ", number, " ", files, " }");
+    EXPECT_EQ(PartsWithoutEffect("workload { kind: SET every: 300ms } " + workload), "") << v1::Operation::Kind_Name(kind);
+  }
+}
+
+TEST_F(WrittenPlanTest, TheCreationOfFilesIsNotMeasured) {
+  EXPECT_EQ(Run("workload { kind: GET every: 100ms paths: 100 create_files: true since: 3s }"), "ok");
+  EXPECT_EQ(result_.measures.counts.at("measured_since_ns"), 3 * kSecond);
+  EXPECT_FALSE(result_.measures.counts.contains("write_count"));
+}
 
 TEST_F(WrittenPlanTest, WithoutFaultsThereIsNoOutageAndNoCaveat) {
   EXPECT_EQ(Run(""), "ok");
@@ -273,7 +330,7 @@ TEST_F(WrittenPlanTest, ALostQuorumExcusesNeitherAStoppedMajorityNorAnExpectedOu
 
 TEST_F(WrittenPlanTest, AFaultBeforeTheFirstStartIsACaveatAndExcusesNothing) {
   for (const std::string kind : {"PAUSE", "BIT_FLIP", "EMPTY_DIRECTORY"}) {
-    EXPECT_EQ(Run("fault { process: 'r3' for: 1s kind: " + kind + "}"), "ok");
+    EXPECT_EQ(Run("fault { process: 'r3' kind: " + kind + (kind == "BIT_FLIP" ? "}" : " for: 1s }")), "ok");
     EXPECT_THAT(summary_, HasSubstr("weakened: " + kind));
     EXPECT_THAT(summary_, Not(HasSubstr("excused")));
   }

@@ -34,17 +34,22 @@ bool CanEvaluate(const Variant& variant, const std::string& figure) {
 // Returns the number of the variant's results, without the seeds that were left out because their plans cannot take its values.
 uint64_t SeedsRunIn(const Variant& variant) { return variant.tally.size() - variant.tally.left_out().size(); }
 
-// Returns the names of all counts of a single kind of message. Such a name is that of its total, a dot, and the kind.
-std::set<std::string> NamesOfCountsByKind(const std::vector<Variant>& variants) {
-  std::set<std::string> names;
+// The name of a count of a single kind of message is that of its total, a dot, and the kind. A region's name may have dots too.
+bool IsOfKind(const std::string& name) { return name.find('.') < name.find(sim::kRegionMark); }
+
+// Returns the figures that the results of `variants` have.
+std::vector<ComparedFigure> FiguresOf(const std::vector<Variant>& variants, const FigureOptions& options) {
+  std::set<std::string> kinds;
+  std::set<std::string> regions;
   for (const Variant& variant : variants) {
     for (const auto& [seed, kept] : variant.seeds) {
       for (const auto& [name, count] : kept.measures.counts) {
-        if (name.find('.') != std::string::npos) names.insert(name);
+        if (IsOfKind(name)) kinds.insert(name);
+        if (const size_t mark = name.find(sim::kRegionMark); mark != std::string::npos) regions.insert(name.substr(mark + 1));
       }
     }
   }
-  return names;
+  return ListFigures(ParsePercentiles(options.percentiles).value_or(std::set<double>()), kinds, regions);
 }
 
 ordered_json NumberOrNull(double value) { return std::isnan(value) ? ordered_json() : ordered_json(value); }
@@ -142,8 +147,7 @@ void Variant::Keep(const SeedResult& result) {
   seed = {result.schedule, checker, ended_early, run.measures};
   std::map<std::string, uint64_t>& counts = seed.measures.counts;
   for (const auto& [name, count] : run.measures.counts) {
-    const size_t dot = name.find('.');
-    if (dot != std::string::npos) counts[name.substr(0, dot)] += count;  // The total over all kinds of messages.
+    if (IsOfKind(name)) counts[name.substr(0, name.find('.'))] += count;  // The total over all kinds of messages.
   }
   counts["seeds"] = 1;
   if (run.longest_outage > 0) seed.measures.times[kLongestOutage].Add(static_cast<uint64_t>(run.longest_outage));
@@ -175,9 +179,7 @@ std::optional<net_real::Failure> ReadVariant(const std::string& directory, Varia
 }
 
 Comparison::Comparison(const std::vector<Variant>& variants, const FigureOptions& options)
-    : variants_(variants),
-      figures_(ListFigures(ParsePercentiles(options.percentiles).value_or(std::set<double>()), NamesOfCountsByKind(variants))),
-      x_figure_(options.x) {
+    : variants_(variants), figures_(FiguresOf(variants, options)), x_figure_(options.x) {
   for (const auto& entry : variants.front().seeds) {
     const auto has_it = [&entry](const Variant& variant) { return variant.seeds.contains(entry.first); };
     if (absl::c_all_of(variants, has_it)) pairs_.push_back(entry.first);
@@ -239,6 +241,7 @@ ordered_json Comparison::FiguresJson(const ordered_json& variants, const std::fu
   for (size_t i = 0; i < figures_.size(); ++i) {
     const ComparedFigure& figure = figures_[i];
     ordered_json json = {{"id", figure.id}, {"label", figure.label}, {"unit", figure.unit}, {"of_kind", figure.of_kind}};
+    json["region"] = figure.region;
     json["whole_run"] = figure.whole_run;
     for (size_t variant = 0; variant < variants_.size(); ++variant) {
       const double value = values[variant][i];
@@ -300,6 +303,8 @@ std::vector<std::string> Comparison::Notes() const {
     note(unshared, " that another variant lacks; only shared seeds are compared");
     note(SeedsRunIn(variant) - variant.seeds.size(), " without figures, after a crash or a hang");
     note(cut_short, " with a violation, measured only up to it");
+    const std::vector<std::string> idle = variant.tally.without_effect();
+    if (!idle.empty()) notes.push_back(absl::StrCat(variant.name, ": no effect with any seed: ", absl::StrJoin(idle, "; ")));
     if (variant.measured && variant.includes_start) {
       notes.push_back(absl::StrCat(variant.name, " is from version ", variant.header.version,
                                    ", which measured each run from time 0, before the cell served"));
@@ -340,7 +345,9 @@ ordered_json Comparison::Json(const std::function<void(double)>& progress) const
 std::string Comparison::Csv() const {
   const std::vector<Statistic> statistics = Statistics();
   std::string csv = "variant,seed,violation,measured_seconds";
-  for (const ComparedFigure& figure : figures_) absl::StrAppend(&csv, ",", figure.of_kind ? CsvText(figure.id) : figure.id);
+  for (const ComparedFigure& figure : figures_) {
+    absl::StrAppend(&csv, ",", figure.of_kind || !figure.region.empty() ? CsvText(figure.id) : figure.id);
+  }
   csv += ",measured_since_seconds,measured_until_seconds";
   const std::vector<std::string> dimensions = CsvColumnsOfDimensions(variants_);
   for (const std::string& dimension : dimensions) absl::StrAppend(&csv, ",", CsvText(dimension));

@@ -196,7 +196,7 @@ std::vector<Plot> FigurePlots(const FigureOptions& options, const nlohmann::orde
   const FigurePlotter plotter(options, report);
   std::vector<Plot> plots;
   for (const ordered_json& figure : report["figures"]) {
-    if (figure["of_kind"] == true) continue;
+    if (figure["of_kind"] == true || !figure.value("region", std::string()).empty()) continue;
     if (std::optional<Plot> plot = plotter.PlotOf(figure)) plots.push_back(std::move(*plot));
   }
   return plots;

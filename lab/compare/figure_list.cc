@@ -1,6 +1,8 @@
 #include "lab/compare/figure_list.h"
 
 #include <optional>
+#include <span>
+#include <utility>
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -11,6 +13,8 @@ namespace bramah::lab {
 namespace {
 
 constexpr size_t kPercentilesMax = 20;
+// All distributions but that of the outages.
+constexpr auto kLatencies = std::span(kComparedDistributions).subspan<1>();
 
 std::optional<double> ParsePercentile(const std::string& text) {
   constexpr size_t kDecimalsMax = 3;
@@ -65,6 +69,34 @@ Statistic CountPerSecond(const std::string& name) {
   return {.name = name, .divisor = "measured_ns", .scale = kNanosecondsPerSecond};
 }
 
+ComparedFigure MeanFigure(const ComparedDistribution& distribution) {
+  const std::string name = distribution.name;
+  return {.id = name + "_mean_ms",
+          .label = absl::StrCat(distribution.label, ", mean"),
+          .unit = "ms",
+          .statistic = {.name = name + "_ns", .divisor = name + "_count", .scale = kMillisecondsPerNanosecond}};
+}
+
+ComparedFigure ThroughputFigure() {
+  return {"calls_per_second", "successful calls per second", "", CountPerSecond("calls_succeeded")};
+}
+
+void AddRegionFigures(const std::set<double>& percentiles, const std::string& region, std::vector<ComparedFigure>& figures) {
+  const std::string suffix = sim::kRegionMark + region;
+  const auto add = [&](ComparedFigure figure) -> Statistic& {
+    figure.id += suffix;
+    figure.label += " in " + region;
+    figure.region = region;
+    figure.statistic.name += suffix;
+    return figures.emplace_back(std::move(figure)).statistic;
+  };
+  for (const ComparedDistribution& distribution : kLatencies) {
+    for (const double percentile : percentiles) add(PercentileFigure(distribution, percentile));
+    add(MeanFigure(distribution)).divisor += suffix;
+  }
+  add(ThroughputFigure());
+}
+
 void AddTrafficFigures(const std::set<std::string>& kinds, std::vector<ComparedFigure>& figures) {
   std::vector<std::string> rates = {"messages", "bytes", "syncs"};
   rates.insert(rates.end(), kinds.begin(), kinds.end());
@@ -95,14 +127,17 @@ absl::StatusOr<std::set<double>> ParsePercentiles(std::string_view text) {
   return percentiles;
 }
 
-std::vector<ComparedFigure> ListFigures(const std::set<double>& percentiles, const std::set<std::string>& kinds) {
+std::vector<ComparedFigure> ListFigures(const std::set<double>& percentiles, const std::set<std::string>& kinds,
+                                        const std::set<std::string>& regions) {
   std::vector<ComparedFigure> figures;
   AddTimeFigures(percentiles, figures);
   AddPerSeedFigures(figures);
   AddTrafficFigures(kinds, figures);
   // A new figure goes last, because scripts may read the columns of the CSV file by position.
-  figures.push_back({"calls_per_second", "successful calls per second", "", CountPerSecond("calls_succeeded")});
+  figures.push_back(ThroughputFigure());
   figures.push_back({"failed_calls_per_second", "failed calls per second", "", CountPerSecond("calls_failed")});
+  for (const ComparedDistribution& distribution : kLatencies) figures.push_back(MeanFigure(distribution));
+  for (const std::string& region : regions) AddRegionFigures(percentiles, region, figures);
   return figures;
 }
 

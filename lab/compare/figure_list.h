@@ -23,6 +23,7 @@ struct ComparedFigure {
   Statistic statistic;     // How the figure is computed.
   bool of_kind = false;    // The figure counts a single kind of message.
   bool whole_run = false;  // The figure covers each run from its start to its end, not only the measured period.
+  std::string region = {};  // The figure covers only the clients of this region. Empty: all clients.
 };
 
 // A histogram of sim::Measures whose percentiles and curve are compared.
@@ -41,8 +42,10 @@ inline constexpr char kLongestOutage[] = "longest_outage";
 // with at most three decimals.
 absl::StatusOr<std::set<double>> ParsePercentiles(std::string_view text);
 
-// Returns the figures in the order of the output. `kinds` has the names of the counts of single kinds of messages.
-std::vector<ComparedFigure> ListFigures(const std::set<double>& percentiles, const std::set<std::string>& kinds);
+// Returns the figures in the order of the output. `kinds` has the names of the counts of single kinds of messages, and `regions`
+// those of the regions that have figures of their own.
+std::vector<ComparedFigure> ListFigures(const std::set<double>& percentiles, const std::set<std::string>& kinds,
+                                        const std::set<std::string>& regions = {});
 
 }  // namespace bramah::lab
 

@@ -147,10 +147,10 @@ TEST_F(ComparedDimensionsTest, TheCsvFileEndsWithThePeriodAndTheDimensions) {
   const std::vector<std::string> lines = absl::StrSplit(Comparison(variants_).Csv(), '\n');
   EXPECT_THAT(lines[0],
               testing::EndsWith(
-                  R"(syncs_per_call,calls_per_second,failed_calls_per_second,)"
+                  R"(syncs_per_call,calls_per_second,failed_calls_per_second,read_mean_ms,write_mean_ms,grant_mean_ms,)"
                   R"(measured_since_seconds,measured_until_seconds,"delay_ms","'=master")"));
-  EXPECT_THAT(lines[1], testing::EndsWith(R"(,100,0,1,3,1500,"'@r1")"));
-  EXPECT_THAT(lines[2], testing::EndsWith(",100,0,1,3,,"));
+  EXPECT_THAT(lines[1], testing::EndsWith(R"(,100,0,,,,1,3,1500,"'@r1")"));
+  EXPECT_THAT(lines[2], testing::EndsWith(",100,0,,,,1,3,,"));
 }
 
 TEST_F(ComparedDimensionsTest, NumbersLieOnANumericAxisInTheirOrder) {

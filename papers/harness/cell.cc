@@ -59,6 +59,7 @@ v1::Plan CellParameters::Plan(uint64_t seed, int clients) const {
   plan.set_clients(static_cast<uint32_t>(clients));
   plan.mutable_network()->set_delay_min_ns(delay.low);
   plan.mutable_network()->set_delay_max_ns(delay.high);
+  plan.mutable_network()->set_reorder(false);
   plan.mutable_disk()->set_sync_min_ns(sync.low);
   plan.mutable_disk()->set_sync_max_ns(sync.high);
   plan.mutable_knobs()->set_election_min_ns(election_timeout);

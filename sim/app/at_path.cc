@@ -20,7 +20,8 @@ void Actor::ChangeAtPath(uint32_t id) {
   if (removes) return;
   if (adds) FillCount(task.operation, command);
   if (!adds) command.set_contents(Value(task.operation));
-  if (!command.compare() && operation.at_ns() % 4 != 0) command.set_open_flags(v1::OPEN_MAY_CREATE);
+  const bool may_create = operation.has_first_path() || operation.at_ns() % 4 != 0;
+  if (!command.compare() && may_create) command.set_open_flags(v1::OPEN_MAY_CREATE);
 }
 
 void Actor::ReadAtPath(uint32_t id) {

@@ -74,6 +74,9 @@ struct LogHistogram {
 // The histogram of runs, which is exact to 1/32. Campaigns store the numbers of its buckets, so its precision must not change.
 using Histogram = LogHistogram<6>;
 
+// In the name of a measure, this character comes before the region whose clients it covers.
+inline constexpr char kRegionMark = '@';
+
 // The measures of a run, by name. Campaigns store these names, and docs/compare.md says what each means. A missing name stands
 // for the count 0, or for an empty histogram.
 struct Measures {

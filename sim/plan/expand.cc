@@ -2,6 +2,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/plan/drawn_values.h"
 #include "sim/plan/exponential.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/regions.h"
@@ -17,10 +18,7 @@ struct Draft {
   const v1::Workload* workload = nullptr;
   uint32_t client = 0;
   int64_t path = 0;
-  int64_t hold = 0;
-  int64_t lock_delay = 0;
-  int64_t patience = 0;
-  bool fenced = false;
+  DrawnValues values = {};
 };
 
 void AddDraft(const v1::Workload& workload, uint32_t client, Time at, Dice& dice, std::vector<Draft>* drafts) {
@@ -29,10 +27,8 @@ void AddDraft(const v1::Workload& workload, uint32_t client, Time at, Dice& dice
   draft.workload = &workload;
   draft.client = client;
   draft.path = dice.In(0, std::max<int64_t>(1, workload.paths()) - 1);
-  draft.hold = dice.In(0, workload.hold_ns());
-  if (workload.lock_delay_ns() > 0 && dice.Hit(500'000)) draft.lock_delay = dice.In(1, workload.lock_delay_ns());
-  if (workload.fenced()) draft.fenced = dice.Hit(500'000);
-  if (workload.patience_ns() > 0 && dice.Hit(500'000)) draft.patience = dice.In(1, workload.patience_ns());
+  const DrawnValues limits = DrawnValues::LimitsOf(workload);
+  draft.values = workload.in_flight() > 0 ? limits : limits.Draw(dice);
 }
 
 void DrawOperations(const v1::Plan& plan, const v1::Workload& workload, uint64_t number, uint32_t client,
@@ -73,14 +69,13 @@ void Write(const v1::Plan& plan, const Draft& draft, v1::Operation* operation) {
   if (NamesNode(workload.kind())) WritePath(draft, operation);
   // The first round of a loop waits for the session, and no other piles up behind it.
   if (workload.in_flight() > 0) operation->set_repeat_until_ns(EndOf(plan, workload));
+  operation->set_draws(workload.in_flight() > 0);
   if (workload.in_flight() == 0) operation->set_after_first_session(workload.after_first_session());
   if (workload.kind() == v1::Operation::TAKE_OVER) operation->set_of("c" + std::to_string(draft.path + 1));
   operation->set_shared(workload.shared());
   operation->set_permits(workload.permits());
-  operation->set_hold_ns(draft.hold);
+  draft.values.WriteTo(*operation);
   operation->set_bytes(workload.bytes());
-  if (draft.lock_delay > 0) operation->set_lock_delay_ns(draft.lock_delay);
-  if (draft.patience > 0) operation->set_patience_ns(draft.patience);
   operation->set_with_stat(workload.with_stat());
   operation->set_stale(workload.stale());
   operation->set_again(workload.again());
@@ -95,7 +90,31 @@ void Write(const v1::Plan& plan, const Draft& draft, v1::Operation* operation) {
   operation->set_deletes(workload.deletes());
   operation->set_rare(workload.rare());
   operation->set_directory(workload.directory());
-  if (workload.fenced()) operation->set_fenced(draft.fenced);
+}
+
+// Adds the loops that create the workload's files. Each has its own range of them. The measured period begins after them.
+void AddCreation(const v1::Workload& workload, v1::Plan& plan) {
+  v1::Period& measure = *plan.mutable_measure();
+  const bool ends_earlier = measure.until_ns() != 0 && measure.until_ns() <= workload.since_ns();
+  if (!ends_earlier) measure.set_since_ns(std::max(measure.since_ns(), workload.since_ns()));
+  constexpr uint64_t kLoopsMax = 64;
+  const uint64_t files = std::max(1U, workload.paths());
+  const uint64_t loops = std::min(files, kLoopsMax);
+  for (uint64_t loop = 0; loop < loops; ++loop) {
+    v1::Operation& operation = *plan.add_operation();
+    operation.set_kind(v1::Operation::SET);
+    operation.set_client("c1");
+    operation.set_at_path(true);
+    if (workload.kind() == v1::Operation::ADD) {
+      operation.set_value("0");
+    } else {
+      operation.set_bytes(workload.bytes());
+    }
+    operation.set_repeat_until_ns(workload.since_ns());
+    operation.set_path("/" + workload.prefix());
+    operation.set_first_path(static_cast<uint32_t>(loop * files / loops));
+    operation.set_paths(static_cast<uint32_t>((loop + 1) * files / loops) - operation.first_path());
+  }
 }
 
 }  // namespace
@@ -116,6 +135,9 @@ v1::Plan Expand(const v1::Plan& plan) {
   out.clear_workload();
   out.clear_operation();
   out.mutable_operation()->Reserve(static_cast<int>(drafts.size()));
+  for (const v1::Workload& workload : plan.workload()) {
+    if (workload.create_files()) AddCreation(workload, out);
+  }
   for (const Draft& draft : drafts) Write(plan, draft, out.add_operation());
   return out;
 }

@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
 #include "core/base/hash.h"
+#include "sim/plan/idle_fields.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/timing.h"
 
@@ -49,6 +50,19 @@ void AppendPlanFields(const google::protobuf::Descriptor& type, const PlanField&
       if (field.inverted) fields.push_back(field);
     }
   }
+}
+
+// Fails if `field` is idle. A field of every item of a list has to be idle in all of them.
+absl::Status CheckEffect(const PlanField& field, std::vector<IdleField> idle, const v1::Plan& plan) {
+  std::erase_if(idle, [&field](const IdleField& each) {
+    const bool is_other_item = field.item.has_value() && std::cmp_not_equal(*field.item, each.item);
+    const bool is_in_other_group = !each.group.empty() && each.group != field.path[0]->name();
+    return each.name != field.leaf()->name() || is_in_other_group || is_other_item;
+  });
+  if (idle.empty()) return absl::OkStatus();
+  const bool is_of_all_items = field.list() != nullptr && !field.item.has_value();
+  const bool has_effect = is_of_all_items && std::ssize(idle) < plan.GetReflection()->FieldSize(plan, field.list());
+  return has_effect ? absl::OkStatus() : idle.front().Refusal();
 }
 
 // Returns whether `change` chooses when the operations of a workload begin. The three ways exclude each other.
@@ -186,7 +200,11 @@ absl::Status ApplyOverrides(const std::vector<Override>& overrides, v1::Plan& pl
   absl::Status status;
   for (const Override& change : overrides) status.Update(SetBelow(change, 0, plan));
   plan.clear_trace_hash();
-  return status.ok() ? ValidatePlan(plan) : status;
+  if (status.ok()) status = ValidatePlan(plan);
+  if (!plan.full_strength()) return status;
+  const std::vector<IdleField> idle = IdleFieldsOf(plan);
+  for (const Override& change : overrides) status.Update(CheckEffect(change.field, idle, plan));
+  return status;
 }
 
 std::vector<std::string> BrokenRatios(const v1::Plan& before, const v1::Plan& after) {

@@ -54,7 +54,8 @@ bool Replaces(const Override& later, const Override& earlier);
 
 // Sets `clients` and then the other fields in order, and clears the plan's trace hash. A workload of all clients keeps all of
 // them, and each of its `every`, `rate` and `in_flight` replaces the others. Fails if the plan lacks an item, or with the error
-// of ValidatePlan. Without overrides, the plan is neither changed nor validated.
+// of ValidatePlan. In a plan with full_strength, as all written ones have, it also fails for a new value that has no effect.
+// Without overrides, the plan is neither changed nor validated.
 absl::Status ApplyOverrides(const std::vector<Override>& overrides, v1::Plan& plan);
 
 // Generated plans keep certain ratios between their times, and a plan that breaks one may violate liveness without any bug.

@@ -29,6 +29,12 @@ inline Duration ElectionMinOf(const v1::Plan& plan) {
   return plan.knobs().election_min_ns() > 0 ? plan.knobs().election_min_ns() : kElectionMinDefault;
 }
 
+inline bool LimitsBandwidth(const v1::Network& network) {
+  return network.bytes_per_second() > 0 || network.interface_bytes_per_second() > 0;
+}
+// Whether the plan has said that its connections keep order. A limit on bandwidth has that effect too.
+inline bool ForbidsReordering(const v1::Network& network) { return network.has_reorder() && !network.reorder(); }
+
 // The latest time and the longest duration in a plan.
 inline constexpr Duration kTimeMax = 86'400 * kSecond;
 
@@ -95,6 +101,11 @@ inline bool IsOrder(v1::Operation::Kind kind) {
 // Whether the ZooKeeper client of a process carries out operations of this kind.
 inline bool IsOfZooKeeper(v1::Operation::Kind kind) {
   return (kind >= v1::Operation::ZK_READ && kind <= v1::Operation::ZK_CLOSE) || kind == v1::Operation::ZK_BURST;
+}
+// Whether one call decides whether such an operation has succeeded.
+inline bool HasSingleResult(v1::Operation::Kind kind) {
+  return !IsOfZooKeeper(kind) && kind != v1::Operation::CLOSE && kind != v1::Operation::ASK && kind != v1::Operation::BACKUP &&
+         kind != v1::Operation::REPLACE && kind != v1::Operation::RANDOM;
 }
 // Whether the operation begins again whenever it has ended.
 inline bool IsLoop(const v1::Operation& operation) { return operation.repeat_until_ns() != 0; }

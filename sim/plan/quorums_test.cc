@@ -46,7 +46,6 @@ TEST(PlanQuorumsTest, EveryChangeOfMembersIsRefusedWithEitherQuorum) {
   const std::pair<std::string, std::string> changes[] = {
       {"operation { kind: CHANGE_MEMBERS client: 'c1' leaves: 2 }", "operation[0].kind: CHANGE_MEMBERS"},
       {"operation { kind: REPLACE client: 'c1' }", "operation[0].kind: REPLACE"},
-      {"workload { kind: CHANGE_MEMBERS clients: 1 every_ns: 1000000000 }", "workload[0].kind: CHANGE_MEMBERS"},
       {"fault { kind: RESTORE process: 'r5' }", "fault[0].kind: RESTORE"},
       {"fault { kind: WRONG_MEMBERS process: 'r1' to: 'r1' }", "fault[0].kind: WRONG_MEMBERS"},
       {"founders: 3", "founders: a replica that joins later"},

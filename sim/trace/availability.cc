@@ -13,6 +13,19 @@ void Availability::Measured::AddOutage(Time begin, Time end, const MeasuredPerio
   masterless += std::min(end, period.until()) - from;
 }
 
+void Availability::Calls::AddTo(Measures& measures, const std::string& suffix) const {
+  const auto add = [&](const std::string& name, const Latencies& latencies) {
+    measures.times[name + suffix] = latencies.histogram;
+    if (latencies.histogram.counts.empty()) return;
+    measures.counts[name + "_ns" + suffix] = latencies.sum;
+    measures.counts[name + "_count" + suffix] = latencies.histogram.Count();
+  };
+  add("read", reads);
+  add("write", writes);
+  add("grant", grants);
+  measures.counts["calls_succeeded" + suffix] = succeeded;
+}
+
 Time Availability::ServedUntil() const { return *std::max_element(serves_until_.begin(), serves_until_.end()); }
 
 Duration Availability::PresentOutage(Time now) const { return outages_count_ ? now - ServedUntil() : 0; }
@@ -24,13 +37,13 @@ void Availability::AddTo(Measures& measures, Time now) const {
   measured.AddOutage(ServedUntil(), now, period_);
   const Time until = std::min(now, period_.until());
   const Time since = std::min(until, period_.since());
-  measures.times.insert(
-      {{"outage", measured.outages}, {"read", measured.reads}, {"write", measured.writes}, {"grant", measured.grants}});
+  measures.times["outage"] = measured.outages;
+  measured.calls.AddTo(measures, "");
+  for (const auto& [region, calls] : measured.calls_by_region) calls.AddTo(measures, kRegionMark + region);
   measures.counts.insert({{"measured_since_ns", static_cast<uint64_t>(since)},
                           {"measured_until_ns", static_cast<uint64_t>(until)},
                           {"measured_ns", static_cast<uint64_t>(until - since)},
                           {"masterless_ns", static_cast<uint64_t>(measured.masterless)},
-                          {"calls_succeeded", measured.calls_succeeded},
                           {"calls_failed", measured.calls_failed},
                           {"elections", measured.elections},
                           {"sessions_lost", measured.sessions_lost},
@@ -48,6 +61,8 @@ void Availability::Attached(const World& world) {
   world_ = &world;
   period_ = MeasuredPeriod(world.plan());
   serves_until_.resize(world.replicas());
+  // The regions of generated plans differ from seed to seed, so their measures cannot be pooled.
+  if (world.plan().full_strength() && world.plan().region_size() > 0) regions_.emplace(world.plan());
 }
 
 void Availability::Stepped(Time at, ProcessId process, const Node& node, const Input&, const Effects& effects) {
@@ -124,10 +139,17 @@ void Availability::Answered(Time at, ProcessId process, CallId call, const v1::O
   const auto count_failure = [&] {
     if (has_failed && period_.Covers(at)) ++measured_.calls_failed;
   };
-  const auto count = [&](Histogram& latencies) {
+  const auto count_in = [&](Calls& calls, Latencies Calls::*kind) {
+    if (period_.Covers(at)) ++calls.succeeded;
+    if (!period_.Covers(asked.mapped().at)) return;
+    (calls.*kind).histogram.Add(static_cast<uint64_t>(latency));
+    (calls.*kind).sum += static_cast<uint64_t>(latency);
+  };
+  const auto count = [&](Latencies Calls::*kind) {
     if (has_failed) return count_failure();
-    if (period_.Covers(asked.mapped().at)) latencies.Add(static_cast<uint64_t>(latency));
-    if (period_.Covers(at)) ++measured_.calls_succeeded;
+    count_in(measured_.calls, kind);
+    const std::string_view region = regions_.has_value() ? regions_->NameOf(process) : "";
+    if (!region.empty()) count_in(measured_.calls_by_region[std::string(region)], kind);
   };
   switch (asked.mapped().kind) {
     case v1::GET_CONTENTS:
@@ -136,7 +158,7 @@ void Availability::Answered(Time at, ProcessId process, CallId call, const v1::O
     case v1::GET_STAT_AT:
     case v1::READ_DIR:
     case v1::READ_DIR_AT:
-      return count(measured_.reads);
+      return count(&Calls::reads);
     case v1::SET_CONTENTS:
     case v1::SET_CONTENTS_AT:
     case v1::ADD:
@@ -145,9 +167,9 @@ void Availability::Answered(Time at, ProcessId process, CallId call, const v1::O
     case v1::DELETE_AT:
     case v1::SET_ACL:
     case v1::BATCH:
-      return count(measured_.writes);
+      return count(&Calls::writes);
     case v1::ACQUIRE:
-      return count(measured_.grants);
+      return count(&Calls::grants);
     case v1::OPEN:
       return count_failure();
     default:

@@ -4,12 +4,15 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "sim/base/measures.h"
+#include "sim/plan/regions.h"
 #include "sim/trace/measured_period.h"
 #include "sim/world/observer.h"
 
@@ -30,6 +33,8 @@ class Availability : public Observer {
   // Adds the measures of that period, as far as it lies before `now`:
   // - Its bounds and length are "measured_since_ns", "measured_until_ns" and "measured_ns".
   // - The times "outage", "read", "write" and "grant" are of what begins in it, even if that ends later.
+  // - The counts "read_ns" and "read_count" are the sum and the number of those latencies, and likewise for the other two.
+  // - In a written plan with regions, the latencies and "calls_succeeded" also exist by the client's region, as in "read@west".
   // - The counts "masterless_ns", "calls_succeeded", "calls_failed" and "elections" are of what happens in it.
   // - So are "sessions_lost" and "locks_lost". They go on to the end of the run unless the plan names the period's end, because a
   //   client may learn of a loss only after the faults.
@@ -54,6 +59,20 @@ class Availability : public Observer {
     v1::CommandKind kind = v1::NONE;
     bool may_wait = false;  // for another holder
   };
+  struct Latencies {
+    Histogram histogram;
+    uint64_t sum = 0;
+  };
+  // The successful calls of some clients in the measured period.
+  struct Calls {
+    // Appends `suffix` to the name of each measure.
+    void AddTo(Measures& measures, const std::string& suffix) const;
+
+    Latencies reads;
+    Latencies writes;
+    Latencies grants;
+    uint64_t succeeded = 0;
+  };
   // What has happened in the measured period.
   struct Measured {
     // Adds the part of a time without a master that concerns `period`.
@@ -61,10 +80,8 @@ class Availability : public Observer {
 
     Histogram outages;
     Duration masterless = 0;
-    Histogram reads;
-    Histogram writes;
-    Histogram grants;
-    uint64_t calls_succeeded = 0;
+    Calls calls;
+    std::map<std::string, Calls> calls_by_region;
     uint64_t calls_failed = 0;  // An Open counts too, because its operation ends with it.
     uint64_t elections = 0;
     uint64_t sessions_lost = 0;
@@ -88,6 +105,7 @@ class Availability : public Observer {
   Duration slowest_call_ = 0;
   std::set<Term> terms_;  // of this incarnation's elections
   uint64_t elections_ = 0;
+  std::optional<RegionMap> regions_;  // Absent unless the calls are measured by region.
   MeasuredPeriod period_;
   Measured measured_;
 };

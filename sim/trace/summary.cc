@@ -1,6 +1,7 @@
 #include "sim/trace/summary.h"
 
 #include <functional>
+#include <iterator>
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
@@ -40,12 +41,15 @@ const char* WhyWithoutEffect(v1::Fault::Kind kind) {
 }  // namespace
 
 void Summary::Attached(const World& world) {
+  world_ = &world;
+  load_ = LoadEffects(world.plan().duration_ns());
   plan_.set_duration_ns(world.plan().duration_ns());
   *plan_.mutable_fault() = world.plan().fault();
   operations_ = static_cast<uint64_t>(absl::c_count_if(world.plan().operation(), std::not_fn(IsLoop)));
 }
 
-void Summary::Due(Time, ProcessId, const v1::Operation& operation, bool running) {
+void Summary::Due(Time at, ProcessId, const v1::Operation& operation, bool running) {
+  if (running) load_.Began(at, operation);
   if (IsLoop(operation)) return;
   ++operations_due_;
   if (!running) ++operations_skipped_;
@@ -55,11 +59,17 @@ void Summary::Called(Time, ProcessId process, const Call& call, std::string_view
   in_flight_[{process, call.call}] = path;
 }
 
-void Summary::Answered(Time, ProcessId process, CallId call, const v1::Outcome& outcome) {
+void Summary::Answered(Time at, ProcessId process, CallId call, const v1::Outcome& outcome) {
+  const v1::Operation* const decided = world_->ApplicationOf(process).OperationDecidedBy(call, outcome.code());
+  if (decided != nullptr) load_.Ended(at, *decided, outcome.code());
   const std::string& code = v1::Code_Name(outcome.code());
   ++calls_[code];
   const auto asked = in_flight_.extract({process, call});
   if (!asked.empty() && !asked.mapped().empty()) codes_[asked.mapped()].insert(code);
+}
+
+void Summary::Ordered(Time at, ProcessId, const Application::Order& order) {
+  if (order.operation != nullptr) load_.Ended(at, *order.operation, order.code);
 }
 
 void Summary::Struck(Time, const Strike& strike) { strikes_.emplace(strike.number, strike.skipped); }
@@ -88,6 +98,16 @@ std::vector<std::string> Summary::FailedPaths() const {
     never.push_back(absl::StrCat("no call on ", path, " succeeded: ", absl::StrJoin(codes, ", "), hint));
   }
   return never;
+}
+
+std::vector<std::string> Summary::WithoutEffect(const v1::Plan& written) const {
+  std::vector<std::string> parts;
+  for (int i = 0; i < written.fault_size(); ++i) {
+    if (took_effect_.contains(static_cast<uint32_t>(i))) continue;
+    parts.push_back(absl::StrCat("fault[", i, "], ", v1::Fault::Kind_Name(written.fault(i).kind())));
+  }
+  absl::c_move(load_.IdlePartsOf(written), std::back_inserter(parts));
+  return parts;
 }
 
 std::vector<std::string> Summary::NeverHappened(bool violated) const {

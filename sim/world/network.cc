@@ -357,7 +357,7 @@ void World::Reset(ConnectionEnd silent) {
   if (MeetsCut(from, other.process)) return;
   Time arrives = now_ + links_.Delay(from, other.process, PacketKey(silent, 2));
   if (lifted_) arrives = std::max(arrives, connections_.at(silent).flushed_at);
-  if (HasInterfaces()) arrives = std::max(arrives, connections_.at(silent).arrives_at);
+  if (HasInterfaces() || ForbidsReordering(plan_.network())) arrives = std::max(arrives, connections_.at(silent).arrives_at);
   TellDown(silent.other(), std::max(arrives, connections_.at(silent).stream_until), CloseReason::kPeerClosed);
 }
 
@@ -436,7 +436,7 @@ void World::Transmit(ConnectionEnd end, Happening arrival) {
   const Connection::End& to = connections_.at(end.other());
   Fate fate = links_.Next(from, to.process, frames_.hash(frame));
   if (fate.held) TakeEffect(v1::Fault::HOLD, {from, to.process});
-  if (HasInterfaces() || plan_.network().bytes_per_second() > 0) AwaitConnection(end, frames_.size(frame), fate);
+  if (LimitsBandwidth(plan_.network()) || ForbidsReordering(plan_.network())) AwaitConnection(end, frames_.size(frame), fate);
   const MessageKind kind = frames_.kind(frame);
   const bool cut = MeetsCut(from, to.process) || links_.Stops(from, to.process, kind);
   if (cut && !links_.IsCut(from, to.process)) TakeEffect(v1::Fault::DROP, {from, to.process, static_cast<int>(kind)});

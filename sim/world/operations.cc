@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/app/actor.h"
+#include "sim/plan/drawn_values.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
 #include "sim/world/world.h"
@@ -112,13 +113,19 @@ void World::StartLoops(const Host& host) {
   }
 }
 
-void World::OnRoundEnded(const Host& host, uint32_t number) {
+void World::OnRoundEnded(Host& host, uint32_t number) {
+  ++host.load.loops[number].rounds_ended;
   const bool was_empty = now_ - host.load.loops[number].round.at_ns() < kRoundMin;
   ScheduleRound(host, number, was_empty ? now_ + kPauseAfterEmptyRound : now_);
 }
 
 void World::ScheduleRound(const Host& host, uint32_t number, Time at) {
   const Loop& loop = host.load.loops[number];
+  const bool creates = loop.planned->has_first_path();
+  if (creates && loop.rounds_ended == loop.planned->paths()) return;
+  if (creates && at >= loop.planned->repeat_until_ns()) {
+    return Notify(&Observer::Weakened, "files that were not created in time: raise the `since` of their workload");
+  }
   if (at >= loop.planned->repeat_until_ns()) return;
   if (loop.rounds_left == 0) {
     return Notify(&Observer::Weakened,
@@ -135,7 +142,15 @@ void World::OnRound(Host& host, uint32_t number) {
   const uint64_t draw = Draw(plan_.seed(), Stream::kLoop, uint64_t{host.number} << 32 | number, static_cast<uint64_t>(now_));
   loop.round.set_at_ns(now_ + static_cast<Duration>(draw % kChoices));
   const uint32_t paths = loop.planned->paths();
-  if (paths > 0) loop.round.set_path(loop.planned->path() + std::to_string(Below(draw, paths)));
+  if (loop.planned->has_first_path()) {
+    loop.round.set_path(loop.planned->path() + std::to_string(loop.planned->first_path() + loop.rounds_ended));
+  } else if (paths > 0) {
+    loop.round.set_path(loop.planned->path() + std::to_string(Below(draw, paths)));
+  }
+  if (loop.planned->draws()) {
+    Dice dice(plan_.seed(), Stream::kLoop, draw);
+    DrawnValues::LimitsOf(*loop.planned).Draw(dice).WriteTo(loop.round);
+  }
   Notify(&Observer::Due, host.id, loop.round, /*running=*/true);
   ApplicationAt(host).Due(number);
   GrantWishes(host);

@@ -274,6 +274,7 @@ class World {
     const v1::Operation* planned = nullptr;
     v1::Operation round;  // the present one, as the application sees it
     uint64_t rounds_left = 0;
+    uint32_t rounds_ended = 0;  // without those that a crash has cut short
   };
   struct Load {
     bool had_session = false;
@@ -395,7 +396,7 @@ class World {
   void StartLoops(const Host& host);
   void ScheduleRound(const Host& host, uint32_t number, Time at);
   void OnRound(Host& host, uint32_t number);
-  void OnRoundEnded(const Host& host, uint32_t number);
+  void OnRoundEnded(Host& host, uint32_t number);
 
   // ---- bandwidth.cc
   bool HasInterfaces() const { return plan_.network().interface_bytes_per_second() > 0; }

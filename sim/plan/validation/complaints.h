@@ -45,7 +45,7 @@ class Complaints {
   void Range(int64_t low, int64_t high, const Field& low_field, const Field& high_field) {
     Time(low, low_field);
     Time(high, high_field);
-    Need(low <= high, high_field, high, " is less than the minimum ", low);
+    Need(low <= high, high_field, high, " is less than the minimum ", low, high == 0 ? "; set it too" : "");
   }
   void Share(uint64_t ppm, const Field& field) { Need(ppm <= 1'000'000, field, ppm, " is more than 1000000 parts per million"); }
   void Most(uint64_t value, uint64_t limit, const Field& field) { Need(value <= limit, field, value, " is more than ", limit); }

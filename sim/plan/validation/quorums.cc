@@ -19,13 +19,11 @@ void CheckFixedMembers(const v1::Plan& plan, Complaints& bad) {
   const auto refuse_if = [&](bool changes, const Field& field, const auto& cause) {
     bad.Need(!changes, field, cause, " changes the members, but knobs.", knob, " needs fixed members; remove one of the two");
   };
-  const auto refuse_change = [&](v1::Operation::Kind kind, const Field& field) {
-    if (kind == v1::Operation::CHANGE_MEMBERS || kind == v1::Operation::REPLACE) {
-      refuse_if(true, field, v1::Operation::Kind_Name(kind));
-    }
-  };
-  for (int i = 0; i < plan.workload_size(); ++i) refuse_change(plan.workload(i).kind(), Field("workload", i, ".kind"));
-  for (int i = 0; i < plan.operation_size(); ++i) refuse_change(plan.operation(i).kind(), Field("operation", i, ".kind"));
+  for (int i = 0; i < plan.operation_size(); ++i) {
+    const v1::Operation::Kind kind = plan.operation(i).kind();
+    const bool changes = kind == v1::Operation::CHANGE_MEMBERS || kind == v1::Operation::REPLACE;
+    refuse_if(changes, Field("operation", i, ".kind"), v1::Operation::Kind_Name(kind));
+  }
   for (int i = 0; i < plan.fault_size(); ++i) {
     const v1::Fault::Kind kind = plan.fault(i).kind();
     const bool gives_other_members = kind == v1::Fault::RESTORE || kind == v1::Fault::WRONG_MEMBERS;

@@ -11,6 +11,7 @@
 #include "sim/plan/regions.h"
 #include "sim/plan/trigger_names.h"
 #include "sim/plan/validation/complaints.h"
+#include "sim/plan/validation/options.h"
 #include "sim/plan/validation/quorums.h"
 #include "sim/plan/validation/regions.h"
 #include "sim/plan/validation/workloads.h"
@@ -148,9 +149,8 @@ void CheckExpectedResult(const v1::Operation& operation, int i, Complaints& bad)
   const bool may_read = kind == v1::Operation::GET && (operation.expect().empty() || operation.expect() == "OK");
   bad.Need(!operation.has_expect_value() || may_read, at(".expect_value"), "applies only to a GET that succeeds");
   if (operation.expect().empty()) return;
-  const bool has_result = !IsOfZooKeeper(kind) && kind != v1::Operation::CLOSE && kind != v1::Operation::ASK &&
-                          kind != v1::Operation::BACKUP && kind != v1::Operation::REPLACE && kind != v1::Operation::RANDOM;
-  bad.Need(has_result, at(".expect"), v1::Operation::Kind_Name(kind), " has no single result; expect an event or a state");
+  bad.Need(HasSingleResult(kind), at(".expect"), v1::Operation::Kind_Name(kind),
+           " has no single result; expect an event or a state");
   std::vector<std::string> codes;
   for (int code = 0; code < v1::Code_descriptor()->value_count(); ++code) codes.emplace_back(v1::Code_descriptor()->value(code)->name());
   bad.Name(operation.expect(), "code", codes, at(".expect"));
@@ -308,37 +308,16 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Need(!operation.has_on() || operation.at_ns() == 0, at(".at_ns"), "an operation has either at_ns or on");
   if (operation.has_on()) CheckTrigger(operation.on(), "operation", i, bad);
   CheckExpectedResult(operation, i, bad);
-  bad.Time(operation.hold_ns(), at(".hold_ns"));
-  bad.Time(operation.lock_delay_ns(), at(".lock_delay_ns"));
-  bad.Need(!operation.fenced() || IsLock(operation.kind()), at(".fenced"), "applies only to LOCK and TRY_LOCK");
-  const bool read = operation.kind() == v1::Operation::GET || operation.kind() == v1::Operation::LIST;
-  bad.Need(!operation.stale() || read, at(".stale"), "applies only to GET and LIST");
+  CheckOptions(operation, "operation", i, bad);
   const bool path = !NamesNode(operation.kind()) || IsCellPath(operation.path());
   bad.Need(path, at(".path"), "\"", operation.path(), "\" is not a path in a cell (write it as \"/dir/file\")");
-  bad.Most(operation.bytes(), kContentBytesMax, at(".bytes"));
-  bad.Most(operation.permits(), 1'024, at(".permits"));
   const bool sets = operation.kind() == v1::Operation::SET || operation.kind() == v1::Operation::COMPARE_AND_SET;
   const bool may_have_value = sets && operation.bytes() == 0;
   bad.Need(operation.value().empty() || may_have_value, at(".value"), "applies only to SET and COMPARE_AND_SET without bytes");
   bad.Most(operation.value().size(), kContentBytesMax, at(".value"));
-  bad.Time(operation.patience_ns(), at(".patience_ns"));
-  const bool waits = operation.kind() == v1::Operation::LOCK;
-  bad.Need(operation.patience_ns() == 0 || waits, at(".patience_ns"), "only LOCK waits");
-  bad.Need(!operation.again() || IsLock(operation.kind()), at(".again"), "applies only to locks");
-  const bool changes = operation.kind() == v1::Operation::SET || operation.kind() == v1::Operation::COMPARE_AND_SET ||
-                       operation.kind() == v1::Operation::ADD || operation.kind() == v1::Operation::REMOVE;
-  const bool looks = !operation.stale() && (read || operation.kind() == v1::Operation::STAT);
-  bad.Need(!operation.at_path() || changes || looks, at(".at_path"),
-           "applies only to SET, COMPARE_AND_SET, ADD, REMOVE and current reads");
-  bad.Need(!operation.observe() || operation.kind() == v1::Operation::WATCH, at(".observe"), "applies only to WATCH");
-  bad.Need(!operation.if_seen() || operation.kind() == v1::Operation::REMOVE, at(".if_seen"), "applies only to REMOVE");
   const bool takes_over = operation.kind() == v1::Operation::TAKE_OVER || operation.kind() == v1::Operation::EVICT ||
                           operation.kind() == v1::Operation::ZK_EVICT;
   if (takes_over) bad.Process(operation.of(), true, false, at(".of"));
-  bad.Need(!operation.forbidden() || operation.kind() == v1::Operation::BATCH, at(".forbidden"), "applies only to BATCH");
-  bad.Need(!operation.deletes() || operation.kind() == v1::Operation::BATCH, at(".deletes"), "applies only to BATCH");
-  bad.Need(!operation.directory() || operation.kind() == v1::Operation::EPHEMERAL, at(".directory"), "applies only to EPHEMERAL");
-  bad.Need(!operation.who_may() || operation.kind() == v1::Operation::SET_ACL, at(".who_may"), "applies only to SET_ACL");
   bad.Need(takes_over == !operation.of().empty(), at(".of"), "applies only to TAKE_OVER, EVICT and ZK_EVICT");
   // The model of the checkers knows neither ZooKeeper's own znodes nor the characters that it forbids.
   const bool plain = operation.path().size() > 1 && !operation.path().starts_with("/zookeeper") &&
@@ -346,7 +325,6 @@ void CheckOperation(const v1::Plan& plan, int i, Complaints& bad) {
   const bool names_znode = IsOfZooKeeper(operation.kind()) && NamesNode(operation.kind());
   bad.Need(!names_znode || plain, at(".path"), "must be an ASCII znode path, other than / and /zookeeper");
   bad.Need(!takes_over || operation.of()[0] == 'c', at(".of"), "is not a client");
-  bad.Need(!operation.no_wait() || !operation.stale(), at(".no_wait"), "requires a session, which a stale read does not have");
   bad.Most(operation.joins(), plan.replicas(), at(".joins"));
   const bool replaces = operation.kind() == v1::Operation::REPLACE;
   bad.Need(!replaces || plan.knobs().dead_for_ns() > 0, at(".kind"), "REPLACE needs knobs.dead_for_ns");
@@ -409,6 +387,8 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   bad.Range(network.delay_min_ns(), network.delay_max_ns(), "network.delay_min_ns", "network.delay_max_ns");
   bad.Time(network.late_max_ns(), "network.late_max_ns");
   bad.Share(network.late_ppm(), "network.late_ppm");
+  bad.Need(!network.reorder() || !LimitsBandwidth(network), "network.reorder",
+           "has no effect with a limit on bandwidth, which keeps messages in order; use late_ppm instead");
   bad.Share(uint64_t{network.loss_ppm()} + network.duplicate_ppm() + network.break_ppm(),
             "network.loss_ppm + duplicate_ppm + break_ppm");
   const auto cost = [&bad](Duration time, const char* field) {

@@ -6,6 +6,7 @@
 #include "core/api/path.h"
 #include "core/base/time_text.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/validation/options.h"
 
 namespace bramah::sim {
 namespace {
@@ -60,6 +61,10 @@ void CheckArrivals(const v1::Plan& plan, int i, Complaints& bad) {
 void CheckLoop(const v1::Operation& operation, int i, Complaints& bad) {
   const auto at = [i](const char* name) { return Field("operation", i, name); };
   bad.Time(operation.repeat_until_ns(), at(".repeat_until_ns"));
+  bad.Need(IsLoop(operation) || !operation.draws(), at(".draws"), "applies only with repeat_until");
+  const bool creates = operation.kind() == v1::Operation::SET && operation.at_path() && operation.paths() > 0;
+  bad.Need(creates || !operation.has_first_path(), at(".first_path"), "applies only to a SET with at_path and paths");
+  bad.Most(operation.first_path(), kPathsMax, at(".first_path"));
   bad.Need(IsLoop(operation), at(".paths"), "applies only with repeat_until");
   bad.Most(operation.paths(), kPathsMax, at(".paths"));
   bad.Need(MayRepeat(operation.kind()), at(".repeat_until_ns"), "applies only to operations of native clients on nodes");
@@ -80,8 +85,10 @@ void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
   bad.Need(v1::Operation::Kind_IsValid(workload.kind()) && workload.kind() != v1::Operation::NONE, at(".kind"), "missing");
   bad.Most(workload.clients(), plan.clients(), at(".clients"));
   const bool evicts = workload.kind() == v1::Operation::EVICT || workload.kind() == v1::Operation::ZK_EVICT;
-  bad.Need(!evicts, at(".kind"), "EVICT names a client, so it cannot be a workload");
-  bad.Need(workload.kind() != v1::Operation::REPLACE, at(".kind"), "REPLACE names replicas, so it cannot be a workload");
+  const std::string& kind = v1::Operation::Kind_Name(workload.kind());
+  bad.Need(!evicts, at(".kind"), kind, " names a client, so it cannot be a workload");
+  const bool names_replicas = workload.kind() == v1::Operation::REPLACE || workload.kind() == v1::Operation::CHANGE_MEMBERS;
+  bad.Need(!names_replicas, at(".kind"), kind, " names replicas, so it cannot be a workload");
   bad.Need(!IsOfZooKeeper(workload.kind()) || !workload.prefix().empty(), at(".prefix"), "is needed to name znodes");
   const bool takes_over = workload.kind() == v1::Operation::TAKE_OVER;
   bad.Need(!takes_over || workload.paths() <= plan.clients(), at(".paths"),
@@ -89,16 +96,13 @@ void CheckWorkload(const v1::Plan& plan, int i, Complaints& bad) {
   CheckArrivals(plan, i, bad);
   bad.Most(workload.paths(), kPathsMax, at(".paths"));
   bad.Need(IsCellPath(absl::StrCat("/", workload.prefix(), "0")), at(".prefix"), "does not produce valid paths");
-  bad.Time(workload.hold_ns(), at(".hold_ns"));
-  bad.Time(workload.lock_delay_ns(), at(".lock_delay_ns"));
-  bad.Need(!workload.fenced() || IsLock(workload.kind()), at(".fenced"), "applies only to LOCK and TRY_LOCK");
-  bad.Time(workload.patience_ns(), at(".patience_ns"));
-  const bool waits = workload.kind() == v1::Operation::LOCK;
-  bad.Need(workload.patience_ns() == 0 || waits, at(".patience_ns"), "only LOCK waits");
-  bad.Need(!workload.again() || IsLock(workload.kind()), at(".again"), "applies only to locks");
-  bad.Need(!workload.no_wait() || !workload.stale(), at(".no_wait"), "requires a session, which a stale read does not have");
-  bad.Most(workload.bytes(), kContentBytesMax, at(".bytes"));
-  bad.Most(workload.permits(), 1'024, at(".permits"));
+  if (workload.create_files()) {
+    const bool has_files = MayRepeat(workload.kind()) && workload.kind() != v1::Operation::MAKE_DIRECTORY &&
+                           workload.kind() != v1::Operation::EPHEMERAL && !workload.prefix().empty();
+    bad.Need(has_files && workload.clients() > 0, at(".create_files"), "applies only to a workload on permanent, numbered files");
+    bad.Need(workload.since_ns() > 0, at(".create_files"), "needs time before the workload begins; set since, as in 'since: 5s'");
+  }
+  CheckOptions(workload, "workload", i, bad);
 }
 
 }  // namespace
@@ -108,7 +112,9 @@ void CheckWorkloads(const v1::Plan& plan, Complaints& bad) {
   bad.Need(plan.measure().until_ns() <= plan.duration_ns(), "measure.until_ns", TimeText(plan.measure().until_ns()),
            " is after the plan's duration, ", TimeText(plan.duration_ns()), "; the load ends there, so raise the duration");
   for (int i = 0; i < plan.operation_size(); ++i) {
-    if (IsLoop(plan.operation(i)) || plan.operation(i).paths() != 0) CheckLoop(plan.operation(i), i, bad);
+    const v1::Operation& operation = plan.operation(i);
+    if (IsLoop(operation) || operation.paths() != 0 || operation.draws() || operation.has_first_path())
+      CheckLoop(operation, i, bad);
   }
   uint64_t operations = 0;
   for (int i = 0; i < plan.workload_size(); ++i) {

@@ -72,6 +72,9 @@ function coverage(data) {
 function summary(data) {
   const seeds = plural(data.seeds_run, "seed");
   if (data.verdict === "ok") return `Complete: no violation in ${seeds}${data.long_outage && `, but ${data.long_outage} in one`}`;
+  if (data.verdict === "inconclusive" && data.inconclusive_count === 0) {
+    return `Inconclusive: ${plural(data.without_effect_count, "part")} of the plan had no effect in ${seeds}`;
+  }
   if (data.verdict === "inconclusive") return `Inconclusive: ${countText(data.inconclusive_count)} of ${seeds} have no verdict`;
   if (data.verdict === "incomplete") return `Incomplete: seeds are missing; no violation in ${seeds} so far`;
   return `${plural(data.groups_count, "kind")} of failure in ${seeds}${data.missing_count > 0 ? "; more seeds are missing" : ""}`;
@@ -92,6 +95,8 @@ export function showCampaign(data) {
     el("code.command", command),
   ]);
   const inconclusive = data.inconclusive.map((seed) => [seed.seed_text, seed.note, el("code.command", seed.repro)]);
+  const withoutEffect = data.without_effect.map(({ part, repro }) => [part, el("code.command", repro)]);
+  const slow = data.slow.map((seed) => [seed.seed_text, seed.message, el("code.command", seed.repro)]);
   const options = data.options ? [" with ", el("code", data.options)] : [];
   const seconds = Math.round(data.simulated_seconds);
   const time = seconds < 7200 ? plural(seconds, "second") : plural(Math.round(seconds / 3600), "hour");
@@ -105,6 +110,8 @@ export function showCampaign(data) {
     section("Failures", data.groups_count, ["seeds", "checker and cause", "shortest run", "saved"], groups),
     section("Missing seeds", data.missing_count, ["shard", "missing", "first", "to run them"], missing),
     section("Inconclusive seeds", data.inconclusive_count, ["seed", "why", "to repeat it"], inconclusive),
+    section("Parts without effect", data.without_effect_count, ["part of the plan", "to see why"], withoutEffect),
+    section("Slow seeds", data.slow_count, ["seed", "what was slow", "to repeat it"], slow),
     heatMap(data),
     coverage(data),
   );

@@ -116,6 +116,10 @@ interface CampaignData extends Figures {
   groups_count: number;
   inconclusive: { seed_text: string; note: string; repro: string }[];
   inconclusive_count: number;
+  without_effect: { part: string; repro: string }[];
+  without_effect_count: number;
+  slow: { seed_text: string; message: string; repro: string }[];
+  slow_count: number;
   missing: { shard: number; shards: number; count: number; first: string[]; command: string }[];
   missing_count: number;
   probes: Probe[];
