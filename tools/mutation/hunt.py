@@ -3,7 +3,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from mutant import Mutant
-from simulator import Run, Simulator
+from simulator import SLOW, Run, Simulator
 
 EXCUSE_PLANS = Path("testdata/excuses")
 FATAL = ("core.check", "resource.bounded")  # checkers that cannot be ignored
@@ -42,15 +42,25 @@ def run_until_expected(mutant: Mutant, simulator: Simulator, seed: int) -> Run:
     return run if run.checker in mutant.expect else first
 
 
+def replay_plan(mutant: Mutant, simulator: Simulator) -> Result:
+    """The mutant's plan must fail or be slow with the mutant, but not without it."""
+    plan = [f"testdata/{mutant.plan}.plan"]
+    clean, mutated = simulator.replay("", plan), simulator.replay(mutant.id, plan)
+    repro = simulator.repro_line(mutant.id, plan)
+    if clean not in ("", SLOW):
+        return Result(False, f"the plan {mutant.plan} fails without the mutant", repro=simulator.repro_line("", plan))
+    if mutated in ("", clean):
+        return Result(False, f"the plan {mutant.plan} misses it", repro=repro)
+    return Result(True, mutated, repro=repro)
+
+
 def hunt(mutant: Mutant, simulator: Simulator, first_seed: int | None = None) -> Result:
     """Tries `first_seed`, then the other seeds of the budget that reach the mutant."""
     excused = [str(EXCUSE_PLANS / f"{mutant.excuse}.plan")]
-    if mutant.excuse and not simulator.replay(mutant.id, excused):
+    if mutant.excuse and simulator.replay(mutant.id, excused) in ("", SLOW):
         return Result(False, f"the excuse {mutant.excuse} hides it", repro=simulator.repro_line(mutant.id, excused))
     if mutant.scenario and not simulator.explore(mutant.id, mutant.scenario):
         return Result(False, f"'sim explore {mutant.scenario}' misses it")
-    if mutant.plan and not simulator.replay(mutant.id, [f"testdata/plans/{mutant.plan}.plan"]):
-        return Result(False, f"the plan {mutant.plan} misses it")
     runs = []
     for seed in sorted(range(mutant.budget), key=lambda seed: seed != first_seed):
         clean = simulator.clean(mutant.profile, seed)

@@ -1,9 +1,9 @@
 import unittest
 from dataclasses import replace
 
-from hunt import Result, hunt, hunt_in_swarm, hunt_without_target
+from hunt import Result, hunt, hunt_in_swarm, hunt_without_target, replay_plan
 from mutant import Mutant
-from simulator import Run, Simulator
+from simulator import SLOW, Run, Simulator
 
 MUTANT = Mutant("X", expect=("lock.fifo",), budget=5)
 KILL = Run(checker="lock.fifo", repro=("SEED",))
@@ -42,9 +42,16 @@ class HuntTest(unittest.TestCase):
             result = hunt(replace(MUTANT, scenario=scenario), FakeSimulator({0: KILL}))
             self.assertEqual(result.caught, caught)
 
-    def test_a_named_plan_must_kill_it_too(self):
-        result = hunt(replace(MUTANT, plan="figure_8"), FakeSimulator({0: KILL}, replays=""))
-        self.assertEqual(result, Result(False, "the plan figure_8 misses it"))
+    def test_a_named_plan_must_fail_or_be_slow_only_with_the_mutant(self):
+        for clean, mutated, verdict in [("", "lock.fifo", "lock.fifo"),
+                                        ("", SLOW, SLOW),
+                                        (SLOW, "liveness.call", "liveness.call"),
+                                        ("", "", "the plan seeds/x misses it"),
+                                        (SLOW, SLOW, "the plan seeds/x misses it"),
+                                        ("lock.fifo", "lock.fifo", "the plan seeds/x fails without the mutant")]:
+            with self.subTest(clean=clean, mutated=mutated):
+                result = replay_plan(replace(MUTANT, plan="seeds/x"), FakeSimulator({}, clean_checker=clean, replays=mutated))
+                self.assertEqual((result.caught, result.verdict), (verdict == mutated, verdict))
 
     def test_tries_the_recorded_seed_first(self):
         simulator = FakeSimulator({0: KILL, 3: KILL})

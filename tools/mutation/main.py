@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor, as_completed
 from pathlib import Path
 
 from experiments import check_experiments
-from hunt import Result, hunt, hunt_in_swarm, hunt_without_target
+from hunt import Result, hunt, hunt_in_swarm, hunt_without_target, replay_plan
 from kills import Kill, check_kills, read_kills, write_kills
 from mutant import BRAMAH, Mutant, MutationError, due_at, load
 from overlay import overlay
@@ -105,7 +105,7 @@ def build_and_hunt(mutants: list[Mutant], sources: dict[str, str], arguments: ar
     kills = read_kills(KILLS)
     first_seeds = {name: kill.seed for name, kill in kills.items()}
     tests = {mutant: f"{GUARANTEES} {mutant.guarantee}" if arguments.properties else mutant.test for mutant in mutants}
-    programs = {mutant.program for mutant in mutants if not tests[mutant]}
+    programs = {mutant.program for mutant in mutants if mutant.plan or not tests[mutant]}
     if BRAMAH in programs and not SHIPPED.exists():
         raise MutationError(f"{SHIPPED} is missing; run 'make build'")
     scratch = Scratch(sources)
@@ -117,6 +117,10 @@ def build_and_hunt(mutants: list[Mutant], sources: dict[str, str], arguments: ar
 
     def decide(mutant: Mutant) -> Result:
         try:
+            if mutant.plan and not (arguments.swarm or arguments.sole or arguments.properties):
+                result = replay_plan(mutant, simulators[mutant.program])
+                if not result.caught or not (mutant.test or mutant.expect):
+                    return result
             if tests[mutant]:
                 return run_test(scratch, mutant, tests[mutant])
             if arguments.swarm:

@@ -1,14 +1,14 @@
 """A mutant as its file describes it. testdata/mutants/README.md defines the format."""
 import re
 from collections.abc import Collection
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 BRAMAH = "cli:bramah"
 BUDGET_MAX = 500
 ORIGINS = ("real-bug", "undone-fix", "blind", "sighted")
 ALWAYS = ("id", "what", "origin", "seen-in")
-UNLESS_TESTED = ("expect", "profile", "budget-seeds")
+OF_HUNT = ("expect", "profile", "budget-seeds")
 OPTIONAL = ("program", "test", "property", "excuse", "explore", "plan", "experiments")
 
 
@@ -29,12 +29,12 @@ class Mutant:
     guarantee: str = ""  # the header's `property`
     excuse: str = ""  # the plan of this excuse must kill it too
     scenario: str = ""  # of `sim explore`, which must kill it too
-    plan: str = ""  # of testdata/plans, which must kill it too
+    plan: str = ""  # below testdata and without its suffix; it must fail or be slow
     experiments: tuple[str, ...] = ()  # of papers/, each of which must fail a check; replaces the hunt
 
     @property
     def target(self) -> str:
-        return self.test.split()[0] if self.test else self.expect[0]
+        return next(iter((*self.test.split(), *self.expect)), self.plan)
 
 
 def parse(name: str, text: str, checkers: Collection[str], profiles: Collection[str]) -> Mutant:
@@ -47,27 +47,29 @@ def parse(name: str, text: str, checkers: Collection[str], profiles: Collection[
     diff = text[len(head):]
     header: dict[str, str] = {}
     for key, value in re.findall(r"^# ([a-z_-]+):(.*)", head.replace("\n#   ", " "), re.M):
-        require(key in ALWAYS + UNLESS_TESTED + OPTIONAL, f"'{key}' is not a key of the header")
+        require(key in ALWAYS + OF_HUNT + OPTIONAL, f"'{key}' is not a key of the header")
         require(key not in header, f"the header has '# {key}:' twice")
         header[key] = " ".join(value.split())
-    for key in ("id", "what") if header.get("experiments") else ALWAYS + (() if header.get("test") else UNLESS_TESTED):
+    is_hunted = not header.get("test") and (not header.get("plan") or any(key in header for key in OF_HUNT))
+    for key in ("id", "what") if header.get("experiments") else ALWAYS + (OF_HUNT if is_hunted else ()):
         require(header.get(key), f"the header lacks '# {key}:'")
     require(header["id"] == name, f"its id is '{header['id']}'")
     require(set(re.findall(r'MUTA(?:NT|TED)\("(.*?)"', diff)) == {name}, f'it must use MUTANT("{name}") and no other switch')
     if header.get("experiments"):
         return Mutant(name, header["what"], diff, experiments=tuple(header["experiments"].split()))
     require(header["origin"] in ORIGINS, f"'origin' must be one of {', '.join(ORIGINS)}")
-    if header.get("test"):
-        return Mutant(name, header["what"], diff, test=header["test"], guarantee=header.get("property", ""))
+    mutant = Mutant(name, header["what"], diff, program=header.get("program", BRAMAH), test=header.get("test", ""),
+                    guarantee=header.get("property", ""), plan=header.get("plan", ""))
+    if not is_hunted:
+        return mutant
     expect = tuple(checker.strip() for checker in header["expect"].split(","))
     for checker in expect:
         require(checker in checkers, f"'expect' names '{checker}', which is not a checker")
     require(header["profile"] in ("default", *profiles), f"'{header['profile']}' is not a profile")
     budget = header["budget-seeds"]
     require(budget.isdecimal() and 1 <= int(budget) <= BUDGET_MAX, f"'budget-seeds' must be 1..{BUDGET_MAX}")
-    return Mutant(name, header["what"], diff, expect, header["profile"], int(budget), header.get("program", BRAMAH),
-                  guarantee=header.get("property", ""), excuse=header.get("excuse", ""), scenario=header.get("explore", ""),
-                  plan=header.get("plan", ""))
+    return replace(mutant, expect=expect, profile=header["profile"], budget=int(budget), excuse=header.get("excuse", ""),
+                   scenario=header.get("explore", ""))
 
 
 def patches_in(folder: Path) -> dict[str, Path]:

@@ -1,3 +1,4 @@
+import re
 import tempfile
 import unittest
 from pathlib import Path
@@ -27,6 +28,12 @@ class MutantTest(unittest.TestCase):
 
     def test_a_test_replaces_the_hunt(self):
         self.assertEqual(parse("X-1", TEXT.replace("expect: lock.fifo, lock.delay", "test: //a:b S.*"), *KNOWN).target, "//a:b")
+
+    def test_a_plan_may_stand_beside_the_hunt_or_replace_it(self):
+        beside = TEXT.replace("# origin", "# plan: seeds/x\n# origin")
+        self.assertEqual(parse("X-1", beside, *KNOWN).target, "lock.fifo")
+        alone = re.sub("# (expect|profile|budget-seeds):.*\n", "", beside)
+        self.assertEqual(parse("X-1", alone, *KNOWN).target, "seeds/x")
 
     def test_names_what_is_wrong(self):
         for old, new, problem in [("# seen-in: nowhere\n", "", "lacks '# seen-in:'"),

@@ -12,6 +12,7 @@ from typing import Any
 from mutant import MutationError
 
 EXCUSES = ("partly_judged", "undetectable_mistakes", "lossy_restores")  # the counters in the summary of `sim run`
+SLOW = "a slow run"  # stands for a checker, if a run has no violation but passes a deadline
 
 
 @dataclass(frozen=True)
@@ -64,12 +65,14 @@ class Simulator:
         return Run(result["suite_hash"], violation["checker"], tuple(words[words.index("replay") + 1:]), excuses, reached)
 
     def replay(self, mutant: str, repro: Sequence[str]) -> str:
-        """Returns the checker of the first violation, or "". A crash counts as core.check, as it does in `run`."""
+        """Returns the checker of the first violation, SLOW or "". A crash counts as core.check, as it does in `run`."""
         done = self._start(mutant, ["replay", *repro, "-o", "json"])
         if done.returncode < 0 or done.returncode == os.EX_SOFTWARE:
             return "core.check"
-        violations = parse_output(done)["violations"]
-        return str(violations[0]["checker"]) if violations else ""
+        result = parse_output(done)
+        if result["violations"]:
+            return str(result["violations"][0]["checker"])
+        return SLOW if result["slow"] else ""
 
     def explore(self, mutant: str, scenario: str) -> str:
         """Returns the checker of a counterexample within the scenario's default bounds, if its printed command repeats it."""
