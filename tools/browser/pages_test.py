@@ -146,7 +146,7 @@ class Pages(unittest.TestCase):
     def test_figure_8_opens_where_the_logs_differ(self):
         self.open_plan("figure_8")
         logs = [[box.text[:1] for box in log.find_elements(By.TAG_NAME, "span")] for log in self.find("#logs .log")]
-        self.assertEqual([log[8] for log in logs], ["1", "1", "2"])
+        self.assertEqual([log[9] for log in logs], ["1", "1", "2"])
 
     def test_each_number_stands_above_its_event(self):
         self.open_plan("figure_8")
