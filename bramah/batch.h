@@ -29,6 +29,7 @@ class Batch {
     std::vector<uint64_t> generations;  // For each change in order, the generation that it wrote, or 0.
     std::vector<int64_t> values;        // For each change in order, the sum if it is an Add, or 0.
     std::vector<uint64_t> instances;    // For each change in order, the Stat::instance that it created or changed.
+    std::vector<bool> created = {};     // For each change in order, whether it created its node.
   };
 
   Batch();

@@ -177,7 +177,7 @@ class Lock {
 // The result of reading a file.
 struct File {
   std::string contents;
-  uint64_t generation = 0;  // Starts at 1, and increases with every write and with a restore of the cell.
+  uint64_t generation = 0;  // Increases with every write. A path never has the same one twice.
   uint64_t checksum = 0;    // XXH3-64 of the contents.
 };
 
@@ -245,6 +245,8 @@ struct WriteOptions {
   // Fences the write with a Lock::Sequencer, as Batch::IfHeld does: it fails with kFailedPrecondition unless that lock is still
   // held. An empty or malformed sequencer fails with kInvalidArgument.
   std::optional<std::string> sequencer = {};
+  // If not null, receives whether Session::Write has created the file, before the result is delivered. Not with `sequencer`.
+  bool* created = nullptr;
 };
 
 // A lock's holder: the address that it published with Lead or Lock::Write, and its fencing token.

@@ -45,6 +45,9 @@ enum Event : uint32_t {
   kMasterChanged = 32,
   kEventsLost = 64,     // Events were dropped because too many were queued.
   kSessionEnded = 128,  // The session ended. No event follows.
+  // The principal may no longer read the node. Every handle with events gets this one, and none about the node follows. A lock
+  // stays held.
+  kAccessLost = 256,
 };
 
 // The argument of `on_event`. It converts to Event, so a callback may also be `[](Event event) { ... }`.

@@ -34,6 +34,22 @@ Pending<uint64_t> RemoveTreeAsync(Session& session, std::string_view path);
 absl::StatusOr<uint64_t> RemoveTreeIfHeld(Session& session, std::string_view path, std::string_view sequencer);
 Pending<uint64_t> RemoveTreeIfHeldAsync(Session& session, std::string_view path, std::string_view sequencer);
 
+struct TreeAclOptions {
+  // Whether the nodes below that share a replaced name with the top get the new name too. If not, such a node is an error.
+  bool replace_shared = false;
+  // Whether to leave out the nodes that the caller may not read or change. If not, such a node is an error.
+  bool skip_denied = false;
+  std::optional<uint64_t> generation = {};  // Changes nothing and fails with kAborted unless the top has this ACL generation.
+  uint64_t* new_generation = nullptr;       // If not null, receives the top's new one before the result is delivered.
+};
+
+// Sets the ACL names of a node, as Handle::SetAcl does, and leaves no node below it open. If the node had `everyone` for a right,
+// or has the new name already, every node below that has `everyone` for that right gets the new name too. Returns the number of
+// nodes below that were changed. The whole tree is checked before the first change: kFailedPrecondition for a shared name, and
+// kPermissionDenied for a node out of reach. After any other error, call it again.
+absl::StatusOr<uint64_t> SetTreeAcl(Session& session, std::string_view path, const Acl& acl, const TreeAclOptions& options = {});
+Pending<uint64_t> SetTreeAclAsync(Session& session, std::string_view path, const Acl& acl, const TreeAclOptions& options = {});
+
 }  // namespace bramah
 
 #endif  // BRAMAH_BRAMAH_RECIPES_H_

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "core/api/path.h"
+#include "core/api/principal.h"
 #include "core/base/edit_distance.h"
 #include "core/wire/utf8.h"
 #include "net_real/base/endpoint.h"
@@ -55,6 +56,7 @@ std::string SetEndpoints(const std::string& text, std::vector<std::string>& endp
 std::string SetPrincipal(const std::string& name, Context& context) {
   if (name.size() > kComponentBytesMax) return "longer than 255 bytes";
   if (!IsUtf8(name)) return "the principal is not UTF-8";
+  if (!name.empty() && !IsPrincipalName(name)) return std::string("not a principal's name: ") + kPrincipalNameRule;
   context.principal = name;
   context.principal_given = true;
   return "";

@@ -11,6 +11,7 @@
 #include "asio/executor_work_guard.hpp"
 #include "asio/ip/tcp.hpp"
 #include "asio/post.hpp"
+#include "core/backup/backup.h"
 #include "core/cell/cell.h"
 #include "core/replica/config.h"
 #include "core/replica/server.h"
@@ -20,6 +21,7 @@
 #include "net_real/base/warning_limiter.h"
 #include "net_real/disk/access.h"
 #include "net_real/disk/directory.h"
+#include "net_real/disk/file_watch.h"
 #include "net_real/disk/lane.h"
 #include "net_real/node.h"
 #include "net_real/policy/server_tls.h"
@@ -108,7 +110,8 @@ class RealServer::Host : public Node {
     if (std::optional<Failure> failure = sasl.enabled() ? SaslServer::Open(sasl, log, &sasl_) : std::nullopt) return failure;
     if (std::optional<Failure> failure = directory_.Open(options_.directory)) return failure;
     if (std::optional<Failure> failure = directory_.IsOpenToOthers() ? JudgeOpenDirectory() : std::nullopt) return failure;
-    if (std::optional<Failure> failure = options_.tls.empty() ? std::nullopt : PrepareTls()) return failure;
+    if (std::optional<Failure> failure = options_.tls.empty() ? RefusePlaintext() : PrepareTls()) return failure;
+    MarkTlsMode();
     if (auto failure = listener_.Bind(io_, ListenEndpoint(options_), options_.plaintext || tls_.has_value())) return failure;
     if (options_.zookeeper.empty()) return std::nullopt;
     zookeeper_.emplace(io_, options_.zookeeper_plaintext, tls_.has_value() ? &*tls_ : nullptr,
@@ -127,12 +130,29 @@ class RealServer::Host : public Node {
         asio::post(io_, [this, result = std::move(result)] { OnBatch(result); });
       });
     }
+    watch_.emplace(options_.directory, directory_.List());
+    watch_->Start([this](FileId file) { asio::post(io_, [this, file] { Fail(LostFile(file)); }); });
     asio::post(io_, [this] { Start(); });
     if (tls_.has_value()) LookAtCertificates();
     const auto work = asio::make_work_guard(io_);
     io_.run();
     for (auto& lane : lanes_) lane.reset();
+    // The replica's own operations may have met the loss first.
+    const bool disk_failed = failure_.has_value() && failure_->halt == HaltReason::kDiskFailure;
+    watch_->Stop();
+    if (const std::optional<FileId> lost = disk_failed ? watch_->FindLost() : std::nullopt) failure_ = LostFile(*lost);
     return failure_;
+  }
+
+  std::string BackupOfMemory() const {
+    const replica::ServerView& view = core_.view();
+    if (!view.ready || view.cell->id() == 0) return "";
+    backup::Backup state;
+    state.from = config_.self;
+    state.meta = {view.applied, view.log->TermAt(view.applied), view.cell->time(), view.configuration->SerializeAsString()};
+    if (tls_.has_value() && tls_->mode() == TlsMode::kRequire) backup::MarkAsOfTls(state.meta.configuration);
+    state.cell = *view.cell;
+    return backup::Write(state);
   }
 
   // Stops when another replica leads, if this one does; asked once more, at once.
@@ -162,6 +182,23 @@ class RealServer::Host : public Node {
     return std::nullopt;
   }
 
+  Failure LostFile(FileId file) const {
+    return {kExitDirectory, "lost_files",
+            options_.directory + "/" + FileName(file) + " was deleted, moved or replaced while the replica ran",
+            "put the directory back if it was moved, else see 'bramah members replace'"};
+  }
+
+  std::optional<Failure> RefusePlaintext() const {
+    if (!directory_.HasNote(kRequiresTls)) return std::nullopt;
+    return Failure{kExitConfig, "requires_tls",
+                   "the replica of " + options_.directory + " has required TLS, but --tls is missing",
+                   "pass --tls; to give up TLS, first run it with the mode 'accept': see docs/certificates.md"};
+  }
+
+  void MarkTlsMode() {
+    if (tls_.has_value()) directory_.SetNote(kRequiresTls, tls_->mode() == TlsMode::kRequire);
+  }
+
   std::optional<Failure> PrepareTls() {
     tls_.emplace(io_, [this](const std::string& line) {
       if (options_.on_line != nullptr) options_.on_line(line);
@@ -173,7 +210,9 @@ class RealServer::Host : public Node {
 
   void LookAtCertificates() {
     const auto now = std::chrono::system_clock::now();
+    const TlsMode mode = tls_->mode();
     tls_->Look(now);
+    if (tls_->mode() != mode) MarkTlsMode();
     ReplicaId successor;
     DismissIf([this, now, &successor](const TlsIdentity* peer, bool dialled) {
       if (peer != nullptr && tls_->IsBetterMaster(*peer, now)) successor = ReplicaId(peer->replica);
@@ -249,11 +288,13 @@ class RealServer::Host : public Node {
     std::vector<FileOp>& kept = in_flight_[static_cast<size_t>(lane)];  // there is one at a time [E4]
     kept.assign(ops.begin(), ops.end());
     if (lane == Lane::kLog) log_asked_ = Now();
+    watch_->Begins(kept);
     lanes_[static_cast<size_t>(lane)]->Push({lane, ticket, kept});
   }
 
   void OnBatch(const BatchResult& result) {
     if (stopped()) return;
+    if (result.ok) watch_->Completed(in_flight_[static_cast<size_t>(result.lane)]);
     in_flight_[static_cast<size_t>(result.lane)].clear();
     if (result.lane == Lane::kLog) log_asked_ = kNever;
     if (result.lane == Lane::kLog && result.syncing > 0) log_syncs_.Observe(static_cast<double>(result.syncing) / kSecond);
@@ -396,6 +437,7 @@ class RealServer::Host : public Node {
   std::optional<std::string> denied_file_;  // The file of that error, if the permission was missing.
   std::optional<Failure> failure_;
   std::array<std::vector<FileOp>, kLaneCount> in_flight_;
+  std::optional<FileWatch> watch_;
   std::array<std::unique_ptr<LaneThread>, kLaneCount> lanes_;  // last: their threads post to io_ and use directory_
 };
 
@@ -407,6 +449,7 @@ uint16_t RealServer::port() const { return host_->listener().port(); }
 uint16_t RealServer::zookeeper_port() const { return host_->zookeeper_port(); }
 const std::string& RealServer::warning() const { return host_->listener().warning(); }
 std::optional<Failure> RealServer::Run() { return host_->Run(); }
+std::string RealServer::BackupOfMemory() const { return host_->BackupOfMemory(); }
 void RealServer::RequestStop() {
   asio::post(*io_, [host = host_.get()] { host->Leave(); });
 }

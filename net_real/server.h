@@ -32,6 +32,8 @@ class RealServer {
 
   // Runs until RequestStop or until the core halts; then everything is closed and the disk is idle. Once, after Prepare.
   std::optional<Failure> Run();
+  // Returns the applied state as a backup file, or "" if there is none. REQUIRES: Run has returned.
+  std::string BackupOfMemory() const;
   // From any thread or signal handler of the loop; safe before and during Run. A master first has another replica take its place, for
   // the time of two elections at most; asked once more, it stops at once.
   void RequestStop();

@@ -54,7 +54,7 @@ std::optional<Failure> ValidateZooKeeper(const ServerOptions& options) {
   // Whoever takes the option for a flag must not open the port by saying "false".
   const std::string name = absl::AsciiStrToLower(options.zookeeper_plaintext);
   const std::set<std::string> switches = {"true", "false", "yes", "no", "on", "off", "1", "0"};
-  if (switches.contains(name) || name.starts_with('-') || ParseEndpoint(name).has_value()) {
+  if (switches.contains(name) || ParseEndpoint(name).has_value()) {
     return BadFlag("--zookeeper-plaintext takes the name of a principal, not '" + options.zookeeper_plaintext + "'",
                    "pass a name such as zookeeper, or omit the option");
   }

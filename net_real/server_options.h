@@ -66,7 +66,7 @@ struct ServerOptions {
   std::function<bool(uint32_t member)> cut_off;
   FileRunner::Fault disk_fault;  // tests only
 
-  bool found_with_all = false;  // it founds a cell only if all other members are empty too [D-126]
+  bool found_with_all = true;  // it founds a cell only if all other members are empty too [D-126]
   bool rejoins = false;         // its owner restarts it with a new id if it loses its place, so its certificate must fit any
 
   // With empty `members`: the endpoints of a list that does not have `id`. They only help to find the members [D-82].

@@ -17,6 +17,7 @@
 #include "cli/cert/certificate_text.h"
 #include "cli/cert/tls_text.h"
 #include "cli/cert/verbs.h"
+#include "core/api/principal.h"
 #include "net_real/tls/certificate.h"
 #include "net_real/tls/new_certificate.h"
 #include "net_real/tls/tls_identity.h"
@@ -133,6 +134,9 @@ int RunIssue(const Context& context, const CertArgs& args) {
   CertificateAuthority authority;
   if (auto failure = OpenAuthority(args, &authority)) return Report(context, *failure);
   if (auto failure = FindName(args, authority.cell(), &order.name)) return Report(context, *failure);
+  if (!args.principal.empty() && !order.renew && !IsPrincipalName(args.principal)) {
+    return Report(context, UsageFailure("no ACL can name '" + args.principal + "': " + kPrincipalNameRule, "pass another name"));
+  }
   const std::string file = order.directory + "/self.pem";
   const std::optional<Former> former = order.renew ? ReadFormer(file) : std::nullopt;
   if (former.has_value() && args.replica.has_value() && order.hosts.empty()) order.hosts = former->hosts;

@@ -14,7 +14,13 @@ struct Group {
   std::string cell;
   uint64_t cell_id = 0;
   std::string endpoints;
+  std::optional<uint64_t> site;
 };
+
+// Only a replica that knows a master belongs to a working copy. Any other may just have a wrong list of members.
+std::optional<uint64_t> ServingSite(const v1::StatusReply& reply) {
+  return reply.master_endpoint().empty() ? std::nullopt : std::optional(reply.configuration().site());
+}
 
 }  // namespace
 
@@ -41,15 +47,18 @@ std::optional<net_real::Failure> FindMixture(const std::vector<net_real::Replica
   for (const net_real::ReplicaStatus& replica : replicas) {
     if (!replica.reachable) continue;
     const uint64_t id = replica.reply.cell_id();
+    const std::optional<uint64_t> site = ServingSite(replica.reply);
     const auto fits = [&](const Group& group) {
+      if (site.has_value() && group.site.has_value() && site != group.site) return false;
       return group.cell == replica.cell && (group.cell_id == id || group.cell_id == 0 || id == 0);
     };
     const auto known = std::find_if(groups.begin(), groups.end(), fits);
     if (known == groups.end()) {
-      groups.push_back({replica.cell, id, replica.endpoint});
+      groups.push_back({replica.cell, id, replica.endpoint, site});
       continue;
     }
     known->cell_id = std::max(known->cell_id, id);
+    if (site.has_value()) known->site = site;
     known->endpoints += " and " + replica.endpoint;
   }
   if (groups.size() < 2) return std::nullopt;
@@ -58,6 +67,7 @@ std::optional<net_real::Failure> FindMixture(const std::vector<net_real::Replica
     const std::string id =
         groups[i].cell_id == 0 ? "" : absl::StrCat(" (id ", absl::Hex(groups[i].cell_id, absl::kZeroPad16), ")");
     cause += (i == 0 ? ": " : ", ") + groups[i].endpoints + " to '" + groups[i].cell + "'" + id;
+    if (groups[i].site.value_or(0) != 0) cause += " (moved or copied)";
   }
   return net_real::Failure{net_real::kExitConfig, "mixed_cells", cause, "pass the endpoints of one cell"};
 }

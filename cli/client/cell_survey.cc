@@ -26,16 +26,6 @@ bool CanBeDialled(const std::string& endpoint) {
   return parsed.has_value() && parsed->port != 0;
 }
 
-// The replica that has reported `member` does not use its recorded endpoint.
-CellProblem UnrecordedMove(const v1::Member& member) {
-  const std::string id = std::to_string(member.id());
-  const std::string cause = "the cell records replica " + id + " at " + Escaped(member.recorded_endpoint()) + ", but --members ";
-  if (member.endpoint().empty())
-    return {"endpoint_differs", {cause + "has moved all others and lacks it", "add it to --members, or remove that member"}};
-  const std::string at = Escaped(member.endpoint());
-  return {"endpoint_differs", {cause + "says " + at, "if it has moved, run 'bramah members move " + id + "=" + at + "'"}};
-}
-
 class Surveyor {
  public:
   Surveyor(const std::vector<std::string>& endpoints, const AskReplicas& ask) : ask_(ask), rows_(ask(endpoints)) {
@@ -150,7 +140,7 @@ class Surveyor {
                                   "restore access: see the section \"Operators\" of docs/certificates.md"}});
     }
     if (best == nullptr || !best->has_tls() || !best->everyone_operates()) return;
-    survey.warnings.push_back({"everyone_operates",
+    survey.problems.push_back({"everyone_operates",
                                {"every principal can back up and reconfigure this cell",
                                 "name its operators: see the section \"Operators\" of docs/certificates.md"}});
   }
@@ -158,7 +148,12 @@ class Surveyor {
   // A member that responds at its recorded endpoint may have any number of other addresses.
   void CheckEndpoints(CellSurvey& survey) {
     for (const v1::Member& member : survey.members) {
-      if (!member.recorded_endpoint().empty()) survey.problems.push_back(UnrecordedMove(member));
+      if (member.endpoint().empty()) {
+        survey.problems.push_back(
+            {"no_endpoint",
+             {"replica " + std::to_string(member.id()) + " was not in --members when the cell was moved or copied",
+              "see 'bramah members remove' or 'bramah members replace'"}});
+      }
       const auto recorded = results_.find(member.endpoint());
       if (recorded == results_.end() || IsMember(recorded->second, member.id())) continue;
       const std::string id = std::to_string(member.id());

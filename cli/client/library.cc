@@ -25,7 +25,7 @@ constexpr struct {
                   {"session_expired", net_real::kExitUnavailable}, {"unavailable", net_real::kExitUnavailable},
                   {"mixed_cells", net_real::kExitConfig},        {"no_endpoints", net_real::kExitConfig},
                   {"bad_cells", net_real::kExitConfig},          {"unknown_cell", net_real::kExitConfig},
-                  {"bad_certificate", net_real::kExitConfig}};
+                  {"bad_certificate", net_real::kExitConfig},    {"shared_acl", net_real::kExitConflict}};
 
 // What a program does by a call or an option of the library, and a user of the command line thus.
 constexpr struct {
@@ -80,6 +80,13 @@ std::optional<Failure> ParseTarget(const std::string& text, GlobalName* target) 
   }
   *target = *parsed;
   return std::nullopt;
+}
+
+std::optional<Failure> ParseNode(const std::string& text, GlobalName* target) {
+  if (auto failure = ParseTarget(text, target)) return failure;
+  if (!text.ends_with('/')) return std::nullopt;
+  return Failure{net_real::kExitUsage, "bad_path", "'" + text + "' ends with an empty name",
+                 "complete the path, or write " + text.substr(0, text.size() - 1) + " for the cell's root"};
 }
 
 void AddSequencerOption(CLI::App& verb, std::optional<std::string>& sequencer) {

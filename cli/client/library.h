@@ -16,6 +16,10 @@ namespace bramah::cli {
 // "/ls/demo/a" -> {"demo", "/a"}; a Failure (64) that shows the grammar otherwise.
 std::optional<Failure> ParseTarget(const std::string& text, GlobalName* target);
 
+// The same for a node that is to be locked or restricted. It refuses "/ls/demo/", which an empty variable leaves of a longer
+// path.
+std::optional<Failure> ParseNode(const std::string& text, GlobalName* target);
+
 // Adds the option --sequencer, which fences the changes of `verb`. `sequencer` has to outlive it.
 void AddSequencerOption(CLI::App& verb, std::optional<std::string>& sequencer);
 // Returns a Failure (65) if `sequencer` is set but empty or malformed.

@@ -5,8 +5,10 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 #include <memory>
 #include <optional>
 #include <random>
@@ -19,9 +21,9 @@
 #include "cli/client/cell_status.h"
 #include "cli/client/library.h"
 #include "cli/data/backup_file.h"
-#include "cli/data/incarnations.h"
 #include "core/backup/backup.h"
 #include "net_real/base/endpoint.h"
+#include "net_real/disk/access.h"
 #include "net_real/disk/directory.h"
 #include "net_real/disk/file_batch.h"
 #include "net_real/server_options.h"
@@ -89,50 +91,59 @@ void SetChosenSettings(const RestoreArgs& args, v1::Configuration& settings) {
 // Lies in the directory until it is whole.
 constexpr char kUnfinished[] = "unfinished-restore";
 
-// A restore is often needed when nothing else works, so an unusable certificate or list of cells does not prevent it.
-CellStatus AskOldCell(Context context) {
+// At the members that the backup names, and at --endpoints. A restore is often needed when nothing else works, so an unusable
+// certificate or list of cells does not prevent it.
+std::vector<net_real::ReplicaStatus> AskOldCell(Context context, const backup::Backup& backup) {
   std::optional<Failure> failure = LoadCells(context);
-  if (!failure.has_value() && !context.endpoints.empty()) failure = OpenTls(context);
-  if (!failure.has_value()) return AskCell(context.endpoints, std::min(context.timeout, kStatusPatience), context.tls);
-  Warn(context, "the old cell was not asked for its incarnation: " + failure->cause, "make sure that it is stopped");
-  return {};
+  if (!failure.has_value()) failure = OpenTls(context);
+  if (failure.has_value()) Warn(context, failure->cause, failure->remedy);
+  for (const v1::Member& member : backup.configuration.members()) {
+    const bool is_new = !member.endpoint().empty() && std::ranges::count(context.endpoints, member.endpoint()) == 0;
+    if (is_new) context.endpoints.push_back(member.endpoint());
+  }
+  if (context.endpoints.empty()) return {};
+  return AskCell(context.endpoints, std::min(context.timeout, kStatusPatience), context.tls).replicas;
 }
 
-// Beside the backup, and at --endpoints. `running`: set to an endpoint at which the old cell still answers.
-std::vector<KnownIncarnation> DiscoverIncarnations(const Context& context, const RestoreArgs& args, const std::string& old_name,
-                                                   std::string& running) {
-  const std::vector<std::string> names = {old_name, args.cell.empty() ? old_name : args.cell};
-  std::vector<std::string> unread;
-  std::vector<KnownIncarnation> known = IncarnationsBeside(args.file, names, unread);
-  if (!unread.empty() && args.incarnation == 0) {
-    const std::string others = unread.size() == 1 ? "" : " and " + std::to_string(unread.size() - 1) + " more";
-    Warn(context,
-         "cannot read " + Escaped(*std::ranges::min_element(unread)) + others +
-             ", which may show a later incarnation, so the new cell may repeat fencing tokens",
-         "restore again as a user who can read that, or with an --incarnation that the cell never had");
+// Two cells of one name would both grant its locks. A replica without a master may be the rest of the lost cell.
+std::optional<Failure> RefuseBesideLiveCell(const Context& context, const backup::Backup& backup, const std::string& name) {
+  const auto refuse = [](const std::string& cause, const std::string& remedy) {
+    return Failure{net_real::kExitConflict, "cell_runs", cause,
+                   remedy + "; for a drill, give the new cell another name with --cell"};
+  };
+  std::string running;
+  for (const net_real::ReplicaStatus& replica : AskOldCell(context, backup)) {
+    const std::string at = Escaped(replica.endpoint);
+    if (!replica.refusal.empty() && name == backup.cell.name()) {
+      return refuse("a replica at " + at + " may still serve the cell " + Escaped(name) + ", but refuses to say: " +
+                        Problem::FromLine(replica.refusal).cause,
+                    "stop it, or correct --tls");
+    }
+    if (!replica.reachable || replica.cell != name || replica.reply.cell_id() == 0) continue;
+    if (replica.reply.hears_leader() || replica.reply.role() == "leader")
+      return refuse("the cell " + Escaped(name) + " still serves at " + at, "stop all its replicas first");
+    running = at;
   }
-  if (context.endpoints.empty()) return known;
-  for (const net_real::ReplicaStatus& replica :
-       AskOldCell(context).replicas) {
-    if (!replica.reachable || replica.reply.cell_id() == 0 || std::find(names.begin(), names.end(), replica.cell) == names.end())
-      continue;
-    const auto of_epoch = static_cast<uint32_t>(replica.reply.epoch() >> 48);  // earlier releases report no configuration
-    known.push_back({std::max(replica.reply.configuration().incarnation(), of_epoch), replica.endpoint});
-    if (replica.cell == names.back()) running = replica.endpoint;
-  }
-  return known;
+  if (running.empty()) return std::nullopt;
+  Warn(context, "a replica of the cell " + Escaped(name) + " is still running at " + running,
+       "stop all replicas of the old cell before you start the new one");
+  return std::nullopt;
 }
 
 // The founder that was asked for; a Failure if a cell before it had its numbers already.
-std::optional<Failure> ChooseFounder(const RestoreArgs& args, const backup::Backup& backup,
-                                     const std::vector<KnownIncarnation>& known, backup::Founder& founder) {
-  std::vector<uint32_t> incarnations;
-  for (const KnownIncarnation& found : known) incarnations.push_back(found.incarnation);
-  const backup::Founder next = backup::NextFounder(backup, incarnations);
+std::optional<Failure> ChooseFounder(const RestoreArgs& args, const backup::Backup& backup, backup::Founder& founder) {
+  const auto clock = std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now().time_since_epoch());
+  const std::optional<backup::Founder> found =
+      backup::NextFounder(backup, static_cast<uint64_t>(clock.count()), args.incarnation);
+  if (!found.has_value() || (args.incarnation != 0 && args.incarnation < backup::NextIncarnation(backup))) {
+    return UsageFailure("the old cell was incarnation " + std::to_string(backup.configuration.incarnation()),
+                        "omit --incarnation, or pass a greater one below 65000");
+  }
+  const backup::Founder& next = *found;
+  founder = next;
   founder.cell = args.cell.empty() ? backup.cell.name() : args.cell;
   founder.id = args.id == 0 ? next.id : ReplicaId(args.id);
   founder.endpoint = IsWildcard(args.endpoint) ? LoopbackFor(args.endpoint) : args.endpoint;
-  founder.incarnation = args.incarnation == 0 ? next.incarnation : args.incarnation;
   founder.wait = args.at_once ? 0 : next.wait;
   if (founder.id.value() == 0) {
     return UsageFailure("the old cell had a replica " + std::to_string(UINT32_MAX) + ", and there is no greater id",
@@ -141,15 +152,6 @@ std::optional<Failure> ChooseFounder(const RestoreArgs& args, const backup::Back
   if (founder.id < next.id) {
     return UsageFailure("the old cell had a replica " + std::to_string(args.id),
                         "pass --id " + std::to_string(next.id.value()) + " or more");
-  }
-  if (founder.incarnation < next.incarnation || founder.incarnation > cell::kIncarnationMax) {
-    const auto latest =
-        std::find_if(known.begin(), known.end(), [&](const auto& found) { return found.incarnation + 1 == next.incarnation; });
-    const bool in_backup = latest == known.end() || next.incarnation == backup::NextIncarnation(backup);
-    return UsageFailure(
-        "the old cell was incarnation " + std::to_string(next.incarnation - 1) +
-            (in_backup ? "" : ", as " + Escaped(latest->source) + " shows"),
-        "pass an --incarnation from " + std::to_string(next.incarnation) + " to " + std::to_string(cell::kIncarnationMax));
   }
   if (founder.cell.empty()) return UsageFailure("the backup has no cell name, because its cell never ran", "pass --cell");
   const std::string problem = ProblemOfCellName(founder.cell);
@@ -180,9 +182,10 @@ std::optional<Failure> TakeDirectory(const std::string& path, net_real::Director
   return std::nullopt;
 }
 
-std::optional<Failure> Make(const std::string& path, const std::vector<FileOp>& files) {
+std::optional<Failure> Make(const std::string& path, const std::vector<FileOp>& files, bool requires_tls) {
   net_real::Directory directory;
   if (auto failure = TakeDirectory(path, directory)) return failure;
+  directory.SetNote(net_real::kRequiresTls, requires_tls);
   std::vector<FileOp> ops;
   for (const FileInfo& left : directory.List()) {
     FileOp& remove = ops.emplace_back();
@@ -213,24 +216,17 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   // of the two drift bounds.
   backup.configuration.set_rho_ppm(std::max<int64_t>(backup.configuration.rho_ppm(), args.rho_ppm.value_or(0)));
   backup::Founder founder;
-  std::string running;
-  const std::vector<KnownIncarnation> known = DiscoverIncarnations(context, args, backup.cell.name(), running);
-  if (auto failure = ChooseFounder(args, backup, known, founder)) return Report(context, *failure);
+  if (auto failure = ChooseFounder(args, backup, founder)) return Report(context, *failure);
+  if (auto failure = RefuseBesideLiveCell(context, backup, founder.cell)) return Report(context, *failure);
   SetChosenSettings(args, backup.configuration);
   const v1::Configuration settings = backup.configuration;
   const std::string nodes = NodesText(backup);
   const bool has_znodes = backup.cell.zookeeper() != nullptr;
   const uint64_t index = backup.meta.index.value();
-  if (auto failure = Make(args.directory, backup::Restore(std::move(backup), founder, RandomSeed()))) return Report(context, *failure);
-  if (!running.empty()) {
-    Warn(context, "a replica of the cell " + Escaped(founder.cell) + " is still running at " + Escaped(running),
-         "stop all replicas of the old cell before you start the new one");
-  }
-  const std::string incarnation = std::to_string(founder.incarnation);
-  if (const std::optional<std::string> problem = RecordRestore(args.file, founder.cell, founder.incarnation)) {
-    Warn(context, "this restore could not be recorded: " + *problem,
-         "pass an --incarnation above " + incarnation + " to the next one");
-  }
+  // The certificates are valid only for the cell's name, so a drill may run without them.
+  const bool requires_tls = settings.requires_tls() && founder.cell == backup.cell.name();
+  if (auto failure = Make(args.directory, backup::Restore(std::move(backup), founder, RandomSeed()), requires_tls))
+    return Report(context, *failure);
   if (founder.endpoint != args.endpoint) {
     Warn(context, "the wildcard address is recorded as " + founder.endpoint + ", where other machines cannot reach it",
          "correct that with 'bramah members move' before others join");
@@ -245,6 +241,7 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
                                          {"replica", founder.id.value()},
                                          {"directory", args.directory},
                                          {"incarnation", founder.incarnation},
+                                         {"origin", founder.origin},
                                          {"index", index},
                                          {"start", start},
                                          {"election_min_ms", settings.election_min_ns() / kMillisecond},
@@ -256,10 +253,6 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   }
   std::printf("%s holds the only replica of a new cell with %s, as they were after entry %llu. Start it:\n\n    %s\n\n",
               Escaped(args.directory).c_str(), nodes.c_str(), static_cast<unsigned long long>(index), start.c_str());
-  std::printf(
-      "It is incarnation %s. Fencing tokens rise only if no earlier restore of this cell has reached that number: if one was\n"
-      "made from a backup in another directory, restore again with a greater --incarnation.\n",
-      incarnation.c_str());
   std::printf("Its election timeout is %s, its lease %s, and its bound on clock drift %s ppm.\n",
               FormatDuration(settings.election_min_ns()).c_str(), FormatDuration(settings.lease_ns()).c_str(),
               std::to_string(settings.rho_ppm()).c_str());
@@ -268,10 +261,12 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
         "For ZooKeeper clients, add --zookeeper HOST:PORT. A backup does not record the other --zookeeper-* options: add those\n"
         "of the old replicas, or those that the import listed.\n");
   }
-  std::printf("If the cell uses certificates, add --tls with one from 'bramah cert replica --id %s'.\n", id.c_str());
+  std::printf("%s add --tls with one from 'bramah cert replica --id %s'.\n",
+              requires_tls ? "The cell requires certificates, so" : "If the cell uses certificates,", id.c_str());
   if (!args.at_once) {
     const std::string wait = founder.wait < 70 * kSecond ? "a minute" : FormatDuration((founder.wait / kSecond + 1) * kSecond);
-    std::printf("Stop all replicas of the old cell first. The new one serves %s after its start.\n", wait.c_str());
+    std::printf("Keep the replicas of the old cell from ever starting again. The new one serves %s after its start.\n",
+                wait.c_str());
   }
   std::printf("Then add more replicas: see 'bramah members add --help'.\n");
   return net_real::kExitOk;
@@ -289,12 +284,14 @@ void AddRestoreVerb(CLI::App& group, Context& context) {
   verb->add_option("--listen", args->endpoint, "Endpoint of the new replica, as clients and peers reach it")
       ->required()
       ->type_name("HOST:PORT");
-  verb->add_option("--cell", args->cell, "Name of the new cell (default: the old name)")->type_name("NAME");
+  verb->add_option("--cell", args->cell,
+                   "Name of the new cell; a drill beside the old cell needs another (default: the old name)")
+      ->type_name("NAME");
   verb->add_option("--id", args->id, "Id of the new replica, greater than any in the old cell (default: the next id)")
       ->check(CLI::Range(1U, UINT32_MAX))
       ->type_name("N");
   verb->add_option("--incarnation", args->incarnation,
-                   "Must exceed that of any earlier restore, so that fencing tokens increase (default: above all that are found)")
+                   "Start fencing tokens above N * 2^48 if that is ahead of the clock (default: at the clock, in microseconds)")
       ->check(CLI::Range(1U, UINT32_MAX))
       ->type_name("N");
   verb->add_flag("--at-once", args->at_once,

@@ -19,7 +19,7 @@
 #include "cli/data/import_report.h"
 #include "cli/data/verbs.h"
 #include "cli/data/zookeeper_files.h"
-#include "core/api/path.h"
+#include "core/api/principal.h"
 #include "core/backup/backup.h"
 #include "core/base/problem.h"
 #include "core/zk/import/importer.h"
@@ -129,7 +129,7 @@ std::optional<Failure> CheckNames(const ImportArgs& args) {
     return UsageFailure("'" + args.cell + "' " + problem, "pass another --cell");
   }
   for (const std::string& name : args.operators) {
-    if (!name.empty() && name.size() <= kComponentBytesMax && name.find_first_of(" \t\r\n") == std::string::npos) continue;
+    if (IsPrincipalName(name)) continue;
     return UsageFailure("'" + name + "' is not a valid principal name", "write --operators ann,bob");
   }
   if (IsAmongZooKeeperFiles(args.file, args.directory) || IsAmongZooKeeperFiles(args.file, args.log_directory)) {

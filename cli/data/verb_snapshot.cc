@@ -21,6 +21,7 @@
 #include "core/backup/backup.h"
 #include "core/cell/invariants.h"
 #include "net_real/base/clock.h"
+#include "net_real/disk/directory.h"
 #include "net_real/disk/stored_files.h"
 #include "net_real/query/state_reader.h"
 #include "nlohmann/json.hpp"
@@ -82,8 +83,8 @@ void PrintSummary(const Context& context, const std::string& file, const backup:
 // Writes what a replica gives out into a backup file.
 class Download {
  public:
-  Download(const Context& context, OutputFile& file, std::string cell, ReplicaId from)
-      : context_(context), file_(file), cell_(std::move(cell)), from_(from) {}
+  Download(const Context& context, OutputFile& file, std::string cell, const v1::StatusReply& from)
+      : context_(context), file_(file), cell_(std::move(cell)), from_(from.member()), of_tls_(from.tls().mode() == "require") {}
 
   std::optional<Failure> Take(const v1::SnapshotChunk& part) {
     if (part.offset() == 0) {
@@ -106,8 +107,9 @@ class Download {
   std::optional<Failure> Begin(const v1::SnapshotChunk& part) {
     first_ = part;
     first_.clear_data();
+    if (of_tls_) backup::MarkAsOfTls(*first_.mutable_configuration());
     hasher_ = Hasher64();
-    const std::string header = backup::HeaderOf(part, cell_, from_);
+    const std::string header = backup::HeaderOf(first_, cell_, from_);
     header_bytes_ = header.size();
     if (auto failure = file_.Begin(header.size() + part.total())) return failure;
     return file_.Write(header);
@@ -123,6 +125,7 @@ class Download {
   OutputFile& file_;
   const std::string cell_;
   const ReplicaId from_;
+  const bool of_tls_;
   v1::SnapshotChunk first_;
   Hasher64 hasher_;
   uint64_t header_bytes_ = 0;
@@ -135,7 +138,7 @@ std::vector<std::string> EndpointsOf(const Context& context, const v1::Outcome& 
   std::vector<std::string> endpoints = context.endpoints;
   for (const v1::Member& member : members.configuration().members()) {
     const bool known = std::find(endpoints.begin(), endpoints.end(), member.endpoint()) != endpoints.end();
-    if (!known) endpoints.push_back(member.endpoint());
+    if (!known && !member.endpoint().empty()) endpoints.push_back(member.endpoint());
   }
   return endpoints;
 }
@@ -166,7 +169,37 @@ const net_real::ReplicaStatus* ChooseSource(const CellStatus& status, const v1::
   return best;
 }
 
-int SaveCell(const Context& context, const std::string& path) {
+bool IsFileOfReplica(const std::string& path) {
+  std::error_code error;
+  const std::filesystem::path file = std::filesystem::canonical(path, error);
+  return !error && ParseFileName(file.filename().string()).has_value() &&
+         std::filesystem::exists(file.parent_path() / FileName({FileKind::kIdentity, 0}), error);
+}
+
+// Returns the backup at `path` if it is of another cell than this one. A restored cell continues the cell of its name.
+std::optional<backup::Backup> OtherBackupAt(const std::string& path, const std::string& name, uint64_t id,
+                                            const v1::Configuration& cell) {
+  std::error_code error;
+  backup::Backup present;
+  if (path == "-" || !std::filesystem::is_regular_file(path, error) || ReadBackup(path, present).has_value()) return std::nullopt;
+  const bool is_same = present.cell.id() == id && present.configuration.site() == cell.site();
+  const auto order = [](const v1::Configuration& of) { return std::pair(of.origin(), of.incarnation()); };
+  if (is_same || (present.cell.name() == name && order(cell) > order(present.configuration))) return std::nullopt;
+  return present;
+}
+
+// The backup of another cell may only be replaced by one with the same nodes.
+std::optional<Failure> RefuseToReplace(const std::string& path, const backup::Backup& other, const backup::Backup& next) {
+  if (backup::Compare(other, next).empty()) return std::nullopt;
+  const std::string whose = other.cell.id() == next.cell.id()
+                                ? "this cell at other addresses, so one of the two may be a copy"
+                                : absl::StrCat("another cell, '", Escaped(other.cell.name()), "' with the id ",
+                                               absl::Hex(other.cell.id(), absl::kZeroPad16));
+  return Failure{net_real::kExitConflict, "other_backup", Escaped(path) + " is a backup of " + whose,
+                 "check the endpoints; name another file, or add --force to replace it"};
+}
+
+int SaveCell(const Context& context, const std::string& path, bool force) {
   CellSession session(context, "local");
   if (auto failure = session.Open()) return Report(context, *failure);
   v1::Command question;
@@ -176,14 +209,20 @@ int SaveCell(const Context& context, const std::string& path) {
   const CellStatus status = AskCell(EndpointsOf(context, now), std::min(context.timeout, kStatusPatience), context.tls);
   const net_real::ReplicaStatus* const source = ChooseSource(status, now);
   if (source == nullptr) return Report(context, session.Unavailable());
+  const auto other = force ? std::nullopt : OtherBackupAt(path, source->cell, source->reply.cell_id(), now.configuration());
   OutputFile file;
   if (auto failure = file.OpenToReplace(path)) return Report(context, *failure);
-  Download download(context, file, status.cell, ReplicaId(source->reply.member()));
+  Download download(context, file, status.cell, source->reply);
   const Duration patience = std::max(context.timeout, kReplicaPatience);
   const auto take = [&download](const v1::SnapshotChunk& part) { return download.Take(part); };
   if (auto failure = net_real::ReadState(source->endpoint, now.applied_index(), patience, take, context.tls, context.principal,
                                          &now.configuration())) {
     return Report(context, *failure);
+  }
+  if (other.has_value()) {
+    backup::Backup next;
+    if (auto failure = ReadBackup(file.PartPath(), next)) return Report(context, *failure);
+    if (auto failure = RefuseToReplace(path, *other, next)) return Report(context, *failure);
   }
   if (auto failure = file.Finish()) return Report(context, *failure);
   if (context.json) {
@@ -202,18 +241,16 @@ int SaveCell(const Context& context, const std::string& path) {
 }
 
 // What is left of a cell that lost its majority for ever.
-int SaveDirectory(const Context& context, const std::string& path, const std::string& directory) {
+int SaveDirectory(const Context& context, const std::string& path, const std::string& directory, bool force) {
   net_real::StoredFiles stored;
   if (auto failure = net_real::ReadStoredFiles(directory, &stored)) return Report(context, *failure);
-  for (const FileInfo& file : stored.files) {
-    if (std::error_code error; !std::filesystem::equivalent(path, directory + "/" + FileName(file.id), error)) continue;
-    return Report(context, UsageFailure(Escaped(path) + " is a file of the replica", "name a file in another directory"));
-  }
   const storage::Inspection inspection = storage::Inspect(stored.files, stored.contents);
   backup::Backup backup;
   if (const auto problem = backup::OfReplica(inspection, backup)) {
     return Report(context, {net_real::kExitDirectory, "no_state", Escaped(directory) + " " + problem->cause, problem->remedy});
   }
+  const auto other = force ? std::nullopt : OtherBackupAt(path, backup.cell.name(), backup.cell.id(), backup.configuration);
+  if (auto failure = other.has_value() ? RefuseToReplace(path, *other, backup) : std::nullopt) return Report(context, *failure);
   for (const FileInfo& file : stored.files) {
     if (file.id != FileId{FileKind::kMark, static_cast<uint64_t>(Mark::kStale)}) continue;
     Warn(context, Escaped(directory) + " is an older copy, and lacks acknowledged writes",
@@ -227,6 +264,8 @@ int SaveDirectory(const Context& context, const std::string& path, const std::st
            std::to_string(backup.meta.index.value()) + " of term " + std::to_string(backup.meta.term.value()) +
            ", and lacks any write that was acknowledged without that replica",
        "use the replica whose last entry has the highest term and, among those, the highest number");
+  if (std::error_code error; std::filesystem::exists(directory + "/" + net_real::kRequiresTls, error))
+    backup::MarkAsOfTls(backup.meta.configuration);
   if (auto failure = WriteWholeFile(path, backup::Write(backup))) return Report(context, *failure);
   PrintSummary(context, path, backup);
   return net_real::kExitOk;
@@ -305,11 +344,15 @@ void AddSnapshotVerbs(CLI::App& app, Context& context) {
   auto directory = std::make_shared<std::string>();
   save->add_option("--dir", *directory, "Read a stopped replica's data directory instead, after loss of quorum")
       ->type_name("DIR");
-  save->callback([to, directory, &context] {
-    context.run = [to, directory, &context] {
+  auto force = std::make_shared<bool>(false);
+  save->add_flag("--force", *force, "Replace FILE even if it is a backup of another cell");
+  save->callback([to, directory, force, &context] {
+    context.run = [to, directory, force, &context] {
       if (*to == "-" && isatty(STDOUT_FILENO) != 0)
         return Report(context, UsageFailure("cannot write a backup to a terminal", "name a file, or redirect standard output"));
-      return directory->empty() ? SaveCell(context, *to) : SaveDirectory(context, *to, *directory);
+      if (IsFileOfReplica(*to))
+        return Report(context, UsageFailure(Escaped(*to) + " is a file of the replica", "name a file in another directory"));
+      return directory->empty() ? SaveCell(context, *to, *force) : SaveDirectory(context, *to, *directory, *force);
     };
   });
   CLI::App* info = group->add_subcommand("info", "Show a backup's metadata");

@@ -1,4 +1,4 @@
-// `bramah acl` says when a list is missing, and keeps people from locking themselves out for ever.
+// `bramah acl` leaves no way around a restriction, and no command locks its user out for ever.
 #include <string>
 
 #include "cli/testing/test_cell.h"
@@ -20,19 +20,22 @@ class AclTest : public CellTest {
 TEST_F(AclTest, AMissingListIsPointedOutWithTheWayOutOfIt) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
   ASSERT_EQ(Run({"put", "/ls/demo/f", "1"}).code, 0);
-  const Finished set = As("ann", {"acl", "/ls/demo/f", "--write", "ann", "--change", "ann"});
+  EXPECT_EQ(As("ann", {"acl", "/ls/demo/f", "--write", "ann", "--change", "ann"}).err,
+            "bramah: acl_bypass: every principal could still create the missing list /ls/demo/acl/ann; create it first: "
+            "bramah put --parents /ls/demo/acl/ann ann, or add --force\n");
+  const Finished set = As("ann", {"acl", "/ls/demo/f", "--write", "ann", "--change", "ann", "--force"});
   EXPECT_EQ(set.code, 0) << set.err;
   EXPECT_EQ(
       set.err,
       "bramah: warning: /ls/demo/acl/ann does not exist, so nobody may write or change the ACL of /ls/demo/f; list the allowed "
-      "principals, separated by spaces: bramah create --dir /ls/demo/acl && bramah put /ls/demo/acl/ann 'ann ...'\n");
+      "principals, separated by spaces: bramah create --dir /ls/demo/acl && bramah put /ls/demo/acl/ann ann\n");
   EXPECT_EQ(As("ann", {"put", "/ls/demo/f", "2"}).code, 77);
   ASSERT_EQ(As("ann", {"create", "--dir", "/ls/demo/acl"}).code, 0);
   ASSERT_EQ(As("ann", {"put", "/ls/demo/acl/ann", "ann"}).code, 0);
   EXPECT_EQ(As("ann", {"put", "/ls/demo/f", "2"}).code, 0);
   EXPECT_EQ(As("ann", {"acl", "/ls/demo/acl/ann", "--write", "ann", "--change", "ann"}).err, "");
   EXPECT_EQ(As("ann", {"acl", "/ls/demo/f", "--read", "ann"}).err, "");
-  const Finished warned = As("ann", {"-o", "json", "acl", "/ls/demo/f", "--read", "bob"});
+  const Finished warned = As("ann", {"-o", "json", "acl", "/ls/demo/f", "--read", "bob", "--force"});
   EXPECT_EQ(warned.code, 0);
   EXPECT_EQ(json::parse(warned.out)["acl_read"], "bob");
   EXPECT_EQ(json::parse(warned.err)["warning"]["message"], "/ls/demo/acl/bob does not exist, so nobody may read /ls/demo/f");
@@ -70,11 +73,14 @@ TEST_F(AclTest, NoWayToChangeAListLocksItsWriterOutUnlessForced) {
     EXPECT_EQ(run.err.find("bramah: locked_out: you, 'ann', would no longer be listed in " + list), 0U) << run.err;
     EXPECT_EQ(As("ann", {"cat", list}).out, before);
   };
-  for (const std::string slip : {"ann,carol", "ann;carol", "Ann carol", "an carol", "\"ann\" carol", "carol", ""}) {
+  for (const std::string slip : {"Ann carol", "an carol", "carol", ""}) {
     expect_refused({"put", list, slip}, "");
-    expect_refused({"put", list}, slip);
+    expect_refused({"put", list, "-"}, slip);
     if (!slip.empty()) expect_refused({"batch"}, "put " + list + " " + slip + "\n");
   }
+  expect_refused({"elect", list, "--value", "host-a", "--", "true"}, "");
+  ASSERT_EQ(As("ann", {"put", "--parents", "/ls/demo/settings/limit", "10"}).code, 0);
+  expect_refused({"mirror", "--once", "--adopt", "/ls/demo/settings", "/ls/demo/acl"}, "");
   expect_refused({"rm", list}, "");
   expect_refused({"rm", "--recursive", "/ls/demo/acl"}, "");
   expect_refused({"batch"}, "rm " + list + "\n");
@@ -105,7 +111,7 @@ TEST_F(AclTest, AMisspeltListDoesNotGetControlOfItselfUnlessForced) {
   ASSERT_EQ(As("ann", {"put", "/ls/demo/acl/other", "ann"}).code, 0);
   for (const char* const path : {"/ls/demo", "/ls/demo/acl", "/ls/demo/acl/other"}) {
     EXPECT_EQ(As("ann", {"acl", path, "--change", "operators"}).code, 75) << path;
-    EXPECT_EQ(As("anne", {"acl", path, "--change", "operators"}).code, 0) << path;
+    EXPECT_EQ(As("anne", {"acl", path, "--change", "operators", "--no-recursive"}).code, 0) << path;
     EXPECT_EQ(As("ann", {"acl", path, "--change", "operators"}).code, 77) << path;
   }
 }
@@ -125,6 +131,7 @@ TEST_F(AclTest, WhoHandsANodeOverIsToldSo) {
   ASSERT_EQ(Run({"create", "--dir", "/ls/demo/acl"}).code, 0);
   ASSERT_EQ(Run({"put", "/ls/demo/acl/team", "bob eve"}).code, 0);
   ASSERT_EQ(Run({"put", "/ls/demo/f", "1"}).code, 0);
+  ASSERT_EQ(As("bob", {"acl", "/ls/demo/acl/team", "--write", "team"}).code, 0);
   const Finished given = As("ann", {"acl", "/ls/demo/f", "--change", "team"});
   EXPECT_EQ(given.code, 0);
   EXPECT_EQ(
@@ -139,7 +146,7 @@ TEST_F(AclTest, AListIsReadHoweverItWasSaved) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
   ASSERT_EQ(Run({"create", "--dir", "/ls/demo/acl"}).code, 0);
   ASSERT_EQ(Run({"put", "/ls/demo/f", "1"}).code, 0);
-  ASSERT_EQ(Run({"acl", "/ls/demo/f", "--write", "w"}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/demo/f", "--write", "w", "--force"}).code, 0);
   using namespace std::string_literals;
   for (const std::string& saved : {"ann\r\nbob\r\n"s,
                                    "\xef\xbb\xbf"
@@ -153,25 +160,38 @@ TEST_F(AclTest, AListIsReadHoweverItWasSaved) {
   }
 }
 
-TEST_F(AclTest, WarnsUntilNoPrincipalCanBypassARestriction) {
+TEST_F(AclTest, ARestrictionLeavesNoWayAroundIt) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
-  ASSERT_EQ(Run({"create", "--dir", "/ls/demo/acl"}).code, 0);
-  ASSERT_EQ(Run({"put", "/ls/demo/acl/team", "ann"}).code, 0);
-  ASSERT_EQ(Run({"put", "/ls/demo/f", "1"}).code, 0);
-  const auto warning = [&](const std::vector<std::string>& args) {
-    const std::string err = As("ann", args).err;
-    return err.substr(0, err.find(';'));
-  };
-  const std::string open_list = "bramah: warning: every principal can still add itself to /ls/demo/acl/team";
-  EXPECT_EQ(warning({"acl", "/ls/demo/f", "--write", "team"}), open_list + " or change the ACL of /ls/demo/f");
-  EXPECT_EQ(warning({"acl", "/ls/demo/f", "--change", "team"}), open_list);
-  EXPECT_EQ(warning({"acl", "/ls/demo/acl/team", "--write", "team", "--change", "team"}), "");
-  EXPECT_EQ(warning({"acl", "/ls/demo/f", "--write", "team"}), "");
-  EXPECT_EQ(As("eve", {"put", "/ls/demo/acl/team", "eve"}).code, 77);
-  EXPECT_EQ(As("eve", {"acl", "/ls/demo/f", "--write", "everyone"}).code, 77);
+  ASSERT_EQ(Run({"put", "--parents", "/ls/demo/acl/team", "ann"}).code, 0);
+  ASSERT_EQ(Run({"put", "--parents", "/ls/demo/d/e/f", "1"}).code, 0);
+  EXPECT_EQ(As("bob", {"acl", "/ls/demo/d", "--write", "team"}).code, 75) << "no ACL that lists him could close the other ways";
+  ASSERT_EQ(As("ann", {"acl", "/ls/demo/d", "--write", "team"}).code, 0);
+  for (const std::vector<std::string>& way : std::vector<std::vector<std::string>>{
+           {"put", "/ls/demo/d/e/f", "2"},
+           {"put", "/ls/demo/d/e/new", "2"},
+           {"acl", "/ls/demo/d/e/f", "--write", "everyone"},
+           {"put", "/ls/demo/acl/team", "eve"},
+           {"acl", "/ls/demo/acl/team", "--write", "everyone"},
+       }) {
+    EXPECT_EQ(As("eve", way).code, 77) << way[0] << " " << way[1];
+  }
+  EXPECT_EQ(As("ann", {"rm", "/ls/demo/acl/team"}).err.find("bramah: acl_bypass: "), 0U);
 }
 
-TEST_F(AclTest, EveryWayToWriteAListRefusesACommentAndWarnsOfJoinedNames) {
+TEST_F(AclTest, ANameThatNodesBelowShareIsReplacedOnlyWithAnOption) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1", "--", "--operators", "ann"}));
+  ASSERT_EQ(As("ann", {"put", "/ls/demo/acl/team", "ann eve"}).code, 0);
+  ASSERT_EQ(Run({"put", "--parents", "/ls/demo/d/f", "1"}).code, 0);
+  ASSERT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "team"}).code, 0);
+  EXPECT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "operators"}).err.find("bramah: shared_acl: "), 0U);
+  ASSERT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "operators", "--no-recursive"}).code, 0);
+  EXPECT_EQ(As("eve", {"cat", "/ls/demo/d/f"}).code, 0);
+  ASSERT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "team", "--no-recursive"}).code, 0);
+  ASSERT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "operators", "--recursive"}).code, 0);
+  EXPECT_EQ(As("eve", {"cat", "/ls/demo/d/f"}).code, 77);
+}
+
+TEST_F(AclTest, EveryWayToWriteAListRefusesWhatIsNoName) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
   ASSERT_EQ(Run({"create", "--dir", "/ls/demo/acl"}).code, 0);
   const std::string list = "/ls/demo/acl/team";
@@ -184,12 +204,10 @@ TEST_F(AclTest, EveryWayToWriteAListRefusesACommentAndWarnsOfJoinedNames) {
   };
   for (const std::string way : {"put", "input", "create", "batch"}) {
     SCOPED_TRACE(way);
-    for (const char* text : {"ann # bob left", "ann# not bob", "ann // not bob"}) EXPECT_EQ(write(way, text).code, 65) << text;
+    for (const char* text : {"ann # bob left", "ann ; not bob", "ann (not bob)", "ann,bob", "ann\u00a0bob"})
+      EXPECT_EQ(write(way, text, {"--force"}).code, 65) << text;
     EXPECT_NE(Run({"cat", list}).code, 0);
-    EXPECT_EQ(write(way, "ann #bob", {"--force"}).code, 0);
-    EXPECT_EQ(write(way, "ann c#d").err, "");
-    EXPECT_NE(write(way, "ann,bob").err.find("a comma in an ACL"), std::string::npos);
-    EXPECT_NE(write(way, "ann\u00a0bob").err.find("an unusual space in an ACL"), std::string::npos);
+    EXPECT_EQ(write(way, "ann bob@example.org").code, 0);
   }
   EXPECT_EQ(Run({"put", "/ls/demo/notes", "a, b # c"}).err, "");
 }

@@ -103,7 +103,7 @@ TEST_F(BenchTest, ACellThatGoesAwayEndsItWithinTheTimeout) {
 TEST_F(BenchTest, WorksOnlyWhereItMay) {
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
   ASSERT_EQ(Run({"create", "--dir", "/ls/local/open"}).code, 0);
-  ASSERT_EQ(Run({"acl", "/ls/local", "--write", "nobody"}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/local", "--write", "nobody", "--force", "--no-recursive"}).code, 0);
   const Finished refused = Run({"bench", "puts"});
   EXPECT_EQ(refused.code, 77);
   EXPECT_EQ(refused.err.find("bramah: permission_denied: /ls/local denies this operation "), 0u) << refused.err;

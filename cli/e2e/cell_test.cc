@@ -365,7 +365,7 @@ TEST_F(CellTest, AclsDecideWhoMayDoWhat) {
   const json shown = json::parse(Run({"acl", "/ls/local/f", "-o", "json"}).out);
   EXPECT_EQ(shown["acl_write"], "everyone");
   EXPECT_EQ(shown["acl_generation"], 1);
-  ASSERT_EQ(Run({"acl", "/ls/local/f", "--write", "writers", "--change", "writers"}).code, 0);
+  ASSERT_EQ(Run({"--principal", "ann", "acl", "/ls/local/f", "--write", "writers", "--change", "writers"}).code, 0);
   EXPECT_EQ(Run({"--principal", "ann", "put", "/ls/local/f", "two"}).code, 0);
   const Finished refused = Run({"--principal", "eve", "put", "/ls/local/f", "three"});
   EXPECT_EQ(refused.code, 77);
@@ -377,7 +377,7 @@ TEST_F(CellTest, AclsDecideWhoMayDoWhat) {
   EXPECT_EQ(Run({"--principal", "eve", "cat", "/ls/local/f"}).out, "two");
   // Who takes the right to read from himself has done what he wanted.
   ASSERT_EQ(Run({"create", "/ls/demo/mine", "1"}).code, 0);
-  const Finished last = Run({"acl", "/ls/demo/mine", "--read", "nobody"});
+  const Finished last = Run({"acl", "/ls/demo/mine", "--read", "nobody", "--force"});
   EXPECT_EQ(last.code, 0) << last.err;
   EXPECT_NE(last.err.find("the ACL names are set; "), std::string::npos) << last.err;
 }
@@ -388,7 +388,7 @@ TEST_F(CellTest, WhoMayNotReadTheAclAnyMoreStillGetsAnObject) {
   ASSERT_EQ(Run({"create", "/ls/demo/mine", "1"}).code, 0);
   const json before = json::parse(Run({"acl", "/ls/demo/mine", "-o", "json"}).out);
   EXPECT_EQ(before["readable"], true);
-  const Finished set = Run({"-o", "json", "acl", "/ls/demo/mine", "--read", "nobody"});
+  const Finished set = Run({"-o", "json", "acl", "/ls/demo/mine", "--read", "nobody", "--force"});
   EXPECT_EQ(set.code, 0);
   EXPECT_EQ(set.err, "");
   const json expected = {{"path", "/ls/demo/mine"}, {"acl_generation", 2},  {"acl_read", "nobody"},

@@ -128,7 +128,7 @@ TEST_F(DnsTest, ABadLineIsNamedAndSpoilsOnlyItsFile) {
   EXPECT_EQ(Run(check).code, 65);
   EXPECT_THAT(Run(check).out, HasSubstr("/ls/local/dns/bad:2: invalid A record"));
   Put("secret", "@ A 192.0.2.3");
-  ASSERT_EQ(Run({"acl", "/ls/local/dns/secret", "--read", "nobody"}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/local/dns/secret", "--read", "nobody", "--force"}).code, 0);
   EXPECT_THAT(Run(check).out, HasSubstr("/ls/local/dns/secret: skipped"));
   ASSERT_NO_FATAL_FAILURE(Serve());
   EXPECT_TRUE(Warns("/ls/local/dns/bad:2: ")) << server_->err();
@@ -181,7 +181,7 @@ TEST_F(DnsTest, ARunningServerFollowsAcls) {
   Put("web", "@ A 192.0.2.1");
   ASSERT_NO_FATAL_FAILURE(Serve({"--listen", "127.0.0.1:0", "--recheck-acls", "1s"}));
   ASSERT_TRUE(Resolves("web.demo.test", "192.0.2.1\n"));
-  ASSERT_EQ(Run({"acl", "/ls/local/dns/web", "--read", "nobody"}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/local/dns/web", "--read", "nobody", "--force"}).code, 0);
   EXPECT_TRUE(Resolves("web.demo.test", ""));
   ASSERT_EQ(Run({"acl", "/ls/local/dns/web", "--read", "everyone"}).code, 0);
   EXPECT_TRUE(Resolves("web.demo.test", "192.0.2.1\n"));

@@ -70,7 +70,7 @@ TEST_F(FencedVerbsTest, RecursiveRemovalRefusesTheRootAndNamesWhatRemains) {
   EXPECT_EQ(Nodes(), before);
   EXPECT_EQ(Run({"rm", "-r", "/ls/local/none"}).code, 75);
   EXPECT_EQ(Run({"rm", "-r", "/ls/local/file"}).code, 0);
-  ASSERT_EQ(Run({"acl", "/ls/local/tree/x/y", "--write", "nobody"}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/local/tree/x/y", "--write", "nobody", "--force"}).code, 0);
   const Finished denied = Run({"rm", "-r", "/ls/local/tree"});
   EXPECT_EQ(denied.code, 77);
   EXPECT_NE(denied.err.find("cannot remove all of /ls/local/tree: /ls/local/tree/x/y denies"), std::string::npos) << denied.err;

@@ -48,7 +48,8 @@ std::map<std::string, FileArgument> FileArguments() {
       {"snapshot verify FILE", {kReadsBytes, "snapshot verify x", "backup"}},
       {"snapshot diff FIRST", {kReadsBytes, "snapshot diff x ../backup", "backup"}},
       {"snapshot diff SECOND", {kReadsBytes, "snapshot diff ../backup x", "backup"}},
-      {"snapshot restore FILE", {kReadsBytes, "snapshot restore x --dir new --listen 127.0.0.1:1 --endpoints ''", "backup"}},
+      {"snapshot restore FILE",
+       {kReadsBytes, "snapshot restore x --cell drill --dir new --listen 127.0.0.1:1 --endpoints ''", "backup"}},
       {"snapshot save FILE", {kWrites, "snapshot save x", ""}},
       {"snapshot import FILE", {kWrites, "snapshot import ../zookeeper x", ""}},
       {"snapshot import DIR", {kDirectory, "snapshot import x out", "zookeeper"}},
@@ -85,7 +86,7 @@ std::map<std::string, FileArgument> FileArguments() {
       {"server --dir",
        {kDirectory, "server --cell other --id 9 --members 9=127.0.0.1:0 --dir x", "replica", "73 foreign_directory"}},
       {"snapshot save --dir", {kDirectory, "snapshot save out --dir x", "replica"}},
-      {"snapshot restore --dir", {kDirectory, "snapshot restore ../backup --listen 127.0.0.1:1 --dir x", "empty"}},
+      {"snapshot restore --dir", {kDirectory, "snapshot restore ../backup --cell drill --listen 127.0.0.1:1 --dir x", "empty"}},
       {"log inspect DIR", {kDirectory, "log inspect x", "replica"}},
       {"log verify DIR", {kDirectory, "log verify x", "replica"}},
       {"cert ca DIR", {kDirectory, "cert ca x --cell solo", "empty"}},
@@ -155,7 +156,7 @@ class FileArgumentsTest : public ServersTest {
         echo '{"cell": "demo", "endpoints": ["127.0.0.1:1"]}' > cell/cell.json
         b put /ls/local/f 1
         b snapshot save backup
-        b snapshot restore backup --dir replica --listen 127.0.0.1:1
+        b snapshot restore backup --cell drill --dir replica --listen 127.0.0.1:1
         b sim plan 0 --duration 1s --durability no --held-to-always > plan
         printf '# mine\nduration: 3s replicas: 1 clients: 2 no_fencing: true\n' > small
         printf 'operation { kind: LOCK client: "%s" path: "/l" at: %s hold: 200ms fenced: true }\n' c1 2s c2 2100ms >> small
@@ -234,7 +235,6 @@ TEST_F(FileArgumentsTest, InputMayBeALinkAPipeOrStandardInput) {
     EXPECT_EQ(Outcome(argument, "mkfifo x; timeout 20 cp $S x &"), argument.outcome) << argument.command;
     argument.command = WithDash(argument.command);
     EXPECT_EQ(Outcome(argument, "exec < $S"), argument.outcome) << argument.command;
-    EXPECT_FALSE(std::filesystem::exists(scratch_ + "/work/bramah-restores.txt")) << argument.command;
   }
 }
 
@@ -337,13 +337,13 @@ TEST_F(FileArgumentsTest, ANumberWithALineEndGetsARemedyThatNamesIt) {
 }
 
 TEST_F(FileArgumentsTest, RestoreDoesNotAdviseStoppingTheReplicaInItsDirectory) {
-  const Finished run = Script("b snapshot restore ../backup --dir ../1 --listen 127.0.0.1:1");
+  const Finished run = Script("b snapshot restore ../backup --cell drill --dir ../1 --listen 127.0.0.1:1");
   EXPECT_EQ(run.code, 73);
   EXPECT_TRUE(run.err.ends_with("; name an empty directory\n")) << run.err;
 }
 
 TEST_F(FileArgumentsTest, RestoreAsksForAnIdAfterTheGreatest) {
-  const Finished run = Script(R"(b snapshot restore ../backup --dir last --id 4294967295 --listen 127.0.0.1:1
+  const Finished run = Script(R"(b snapshot restore ../backup --cell drill --dir last --id 4294967295 --listen 127.0.0.1:1
       b snapshot save last.backup --dir last
       b snapshot restore last.backup --dir next --listen 127.0.0.1:1)");
   EXPECT_EQ(run.code, 64);

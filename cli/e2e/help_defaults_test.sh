@@ -60,7 +60,7 @@ of_backups() {
   unset BRAMAH_CELL_DIR
   says "snapshot restore" --cell "default: the old name"
   says "snapshot restore" --id "default: the next id"
-  says "snapshot restore" --incarnation "default: above all that are found"
+  says "snapshot restore" --incarnation "default: at the clock, in microseconds"
   local option
   for option in --election-min --lease --rho-ppm; do says "snapshot restore" $option "default: the old one"; done
   shows '[.cell, .replica, .incarnation, .election_min_ms, .lease_ms, .rho_ppm] == ["mine", 3, 2, 900, 7000, 500]' \
@@ -77,8 +77,10 @@ of_backups() {
 
 of_replicas() {
   local id
-  says server --found-with "=majority"
-  for id in 1 2; do
+  says server --found-with "=all"
+  for id in 1 2 3; do
+    [ "$id" != 3 ] || ! bramah --endpoints 127.0.0.1:7011,127.0.0.1:7012 --timeout 3s put /ls/local/file 1 ||
+      fail "two of three replicas have founded a cell"
     start " on port " "bramah server --cell new --id $id --dir r$id --members 1=127.0.0.1:7011,2=127.0.0.1:7012,3=127.0.0.1:7013"
   done
   bramah --endpoints 127.0.0.1:7011,127.0.0.1:7012 put /ls/local/file 1

@@ -103,7 +103,7 @@ TEST_F(TwoCellsTest, MirrorsThatLoseTheirRightMakeWayForAStandby) {
   Put("/ls/global/m/a", "1");
   Put("/ls/east/acl/w", "active waiting allowed");
   ASSERT_EQ(Run({"create", "--dir", "/ls/east/m"}).code, 0);
-  ASSERT_EQ(Run({"acl", "/ls/east/m", "--write", "w"}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/east/m", "--write", "w", "--force"}).code, 0);
   std::vector<std::unique_ptr<Background>> mirrors;
   const auto says = [&](size_t which, const char* text) {
     return WaitFor([&] { return (mirrors[which]->out() + mirrors[which]->err()).find(text) != std::string::npos; });
@@ -156,7 +156,7 @@ TEST_F(TwoCellsTest, AStatusFileThatOutlivesItsCopyGivesNoRightToANewDirectory) 
 TEST_F(TwoCellsTest, AMirrorThatHasLostItsLockWritesNothing) {
   Put("/ls/global/m/a", "1");
   const auto mirror = StartMirror("equal");
-  ASSERT_EQ(Run({"rm", "/ls/east/m.mirror"}).code, 0);
+  ASSERT_EQ(Run({"rm", "/ls/east/m.mirror", "--force"}).code, 0);
   Put("/ls/global/m/a", "2");
   ASSERT_TRUE(WaitFor([&] { return !mirror->err().empty() || Run({"cat", "/ls/east/m/a"}).out == "2"; }));
   ASSERT_EQ(Run({"cat", "/ls/east/m/a"}).out, "1");
@@ -167,9 +167,25 @@ TEST_F(TwoCellsTest, AMirrorLeavesOutWhatFewerMayRead) {
   Put("/ls/global/acl/few", "ann");
   Put("/ls/global/m/open", "1");
   Put("/ls/global/m/secret", "1");
-  ASSERT_EQ(Run({"acl", "/ls/global/m/secret", "--read", "few"}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/global/m/secret", "--read", "few", "--force"}).code, 0);
   EXPECT_THAT(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m", "--principal", "ann"}).out, HasSubstr("1 skipped"));
   EXPECT_EQ(Run({"ls", "/ls/east/m"}).out, "open\n");
+}
+
+TEST_F(TwoCellsTest, AMirrorOfARestrictedSourceNeedsARestrictedTarget) {
+  const std::vector<std::string> mirror = {"mirror", "--once", "/ls/global/m", "/ls/east/m", "--principal", "ann"};
+  const auto restrict_in = [&](const std::string& cell) {
+    Put(cell + "/acl/few", "ann");
+    ASSERT_EQ(Run({"acl", cell + "/m", "--read=few", "--change=few", "--principal=ann"}).code, 0);
+  };
+  Put("/ls/global/m/secret", "1");
+  restrict_in("/ls/global");
+  EXPECT_THAT(Run(mirror).err, HasSubstr("open_target"));
+  ASSERT_EQ(Run({"create", "--dir", "/ls/east/m"}).code, 0);
+  EXPECT_EQ(Run(mirror).code, 78);
+  restrict_in("/ls/east");
+  EXPECT_EQ(Run(mirror).code, 0);
+  EXPECT_EQ(Run({"cat", "/ls/east/m/secret", "--principal", "eve"}).code, 77);
 }
 
 TEST_F(TwoCellsTest, ADryRunListsEachChangeAndMakesNone) {
@@ -195,7 +211,7 @@ TEST_F(TwoCellsTest, ADryRunIsDeniedWhatTheMirrorIs) {
     for (const char* const file : {"/changed", "/d/new/deep", "/new"}) Put(source + file, "2");
     ASSERT_EQ(Run({"rm", source + "/removed"}).code, 0);
     EXPECT_EQ(Run({"mirror", "--dry-run", source, target}).code, 0);
-    ASSERT_EQ(Run({"acl", target + name, "--write", "nobody"}).code, 0);
+    ASSERT_EQ(Run({"acl", target + name, "--write", "nobody", "--force"}).code, 0);
     const Finished dry = Run({"mirror", "--dry-run", source, target});
     EXPECT_EQ(dry.code, 77);
     EXPECT_THAT(dry.err, HasSubstr(target + name));
@@ -209,14 +225,14 @@ TEST_F(TwoCellsTest, ADryRunOmitsWhatADeniedChangePrevents) {
   ASSERT_EQ(Run({"rm", "/ls/global/m/replaced"}).code, 0);
   for (const char* const path : {"/ls/global/m/replaced/new", "/ls/east/m/x/y/stays", "/ls/east/m/x/goes"}) Put(path, "1");
   for (const char* const path : {"/ls/east/m/replaced", "/ls/east/m/x/y/stays"})
-    ASSERT_EQ(Run({"acl", path, "--write", "nobody"}).code, 0);
+    ASSERT_EQ(Run({"acl", path, "--write", "nobody", "--force"}).code, 0);
   EXPECT_EQ(Run({"mirror", "--dry-run", "/ls/global/m", "/ls/east/m"}).out, "would remove /ls/east/m/x/goes\n");
 }
 
 TEST_F(TwoCellsTest, ADeniedMirrorWorksOnceTheTargetsAclIsCorrected) {
   Put("/ls/global/m/a", "1");
   ASSERT_EQ(Run({"create", "--dir", "/ls/east/m"}).code, 0);
-  ASSERT_EQ(Run({"acl", "/ls/east/m", "--write", "nobody"}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/east/m", "--write", "nobody", "--force"}).code, 0);
   EXPECT_EQ(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).code, 77);
   ASSERT_EQ(Run({"acl", "/ls/east/m", "--write", "everyone"}).code, 0);
   EXPECT_EQ(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).code, 0);
@@ -225,7 +241,7 @@ TEST_F(TwoCellsTest, ADeniedMirrorWorksOnceTheTargetsAclIsCorrected) {
 TEST_F(TwoCellsTest, AnUnwritableFileDoesNotStallTheOthers) {
   Put("/ls/global/m/a", "1");
   ASSERT_EQ(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).code, 0);
-  ASSERT_EQ(Run({"acl", "/ls/east/m/a", "--write", "nobody"}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/east/m/a", "--write", "nobody", "--force"}).code, 0);
   for (const char* const path : {"/ls/global/m/a", "/ls/global/m/b"}) Put(path, "2");
   EXPECT_THAT(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).err, HasSubstr("permission_denied"));
   EXPECT_EQ(Run({"cat", "/ls/east/m/b"}).out, "2");

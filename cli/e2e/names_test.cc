@@ -42,11 +42,11 @@ TEST_F(NamesTest, TerminalsGetNoCommandsFromOthers) {
   const std::string shown = "a\\x1b[2J\\u009b2J\\u202eb";
   ASSERT_NO_FATAL_FAILURE(Up({"-n", "1"}));
   ASSERT_EQ(Run({"put", "/ls/local/" + evil, "1"}).code, 0);
-  ASSERT_EQ(Run({"acl", "/ls/local/" + evil, "--read", "everyone", "--write", evil}).code, 0);
+  ASSERT_EQ(Run({"acl", "/ls/local/" + evil, "--read", "everyone", "--write", evil, "--force"}).code, 0);
   EXPECT_EQ(Run({"ls", "/ls/local"}).out, shown + "\n");
   const std::string path = "/ls/local/" + evil;
   for (const std::vector<std::string>& command : std::vector<std::vector<std::string>>{
-           {"acl", path}, {"stat", path}, {"acl", path, "--write", evil}, {"rm", path + "/x"}}) {
+           {"acl", path}, {"stat", path}, {"acl", path, "--write", evil, "--force"}, {"rm", path + "/x"}}) {
     for (const std::string form : {"text", "json"}) {
       std::vector<std::string> args = {"-o", form};
       args.insert(args.end(), command.begin(), command.end());

@@ -216,14 +216,13 @@ TEST_P(OldReleaseTest, TheLogLeadsToTheStateOfTheSnapshot) {
 }
 
 TEST_P(OldReleaseTest, TheBackupRestoresTheNodesThatItHad) {
-  constexpr uint64_t kRaise = 2'000'000'000'000;  // of the generations, by the restore that begins incarnation 2
   const std::string backup = scratch_ + "/backup.snap";
   const std::string endpoint = "127.0.0.1:21309";
   ExpectAnswer({"snapshot", "verify", backup}, {{"good", true}});
   environment_["BRAMAH_ENDPOINTS"] = endpoint;
-  ASSERT_NO_FATAL_FAILURE(ExpectAnswer(
-      {"snapshot", "restore", backup, "--dir", scratch_ + "/cell/r9", "--id", "9", "--listen", endpoint, "--at-once"},
-      {{"incarnation", 2}}));
+  const Finished restored = Run({"-o", "json", "snapshot", "restore", backup, "--dir", scratch_ + "/cell/r9", "--id", "9",
+                                 "--listen", endpoint, "--at-once"});
+  ASSERT_NO_FATAL_FAILURE(ExpectFields(restored, {{"incarnation", 2}}));
   StartReplica(9, "9=" + endpoint);
   nlohmann::json saved;
   for (const auto& [line, answer] : expected_.at("nodes").items()) {
@@ -231,7 +230,7 @@ TEST_P(OldReleaseTest, TheBackupRestoresTheNodesThatItHad) {
     saved[line] = answer;
     if (!line.starts_with("stat ")) continue;
     for (const char* field : {"content_generation", "acl_generation"})
-      saved[line][field] = answer.at(field).get<uint64_t>() + kRaise;
+      saved[line][field] = nlohmann::json::parse(restored.out)["origin"];
   }
   ASSERT_NO_FATAL_FAILURE(ExpectAnswers(saved));
   ExpectAnswer({"stat", "/ls/local/tail"}, {{"child_count", 0}});

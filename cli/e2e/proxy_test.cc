@@ -93,7 +93,7 @@ TEST_F(ProxyCommandTest, EachClientHasItsOwnRightsAndOnlyAProxyMayRelay) {
   ASSERT_EQ(Run({"cert", "ca", scratch_ + "/ca", "--cell", "solo"}).code, 0);
   const std::string ann = environment_["BRAMAH_TLS"] = Certify("principal", "ann");
   const std::string bob = Certify("principal", "bob");
-  ASSERT_NO_FATAL_FAILURE(StartOne({"--tls", Certify("replica", "1")}));
+  ASSERT_NO_FATAL_FAILURE(StartOne({"--tls", Certify("replica", "1"), "--operators", "ann"}));
   ASSERT_EQ(Run({"put", "--parents", "/ls/solo/acl/only-ann", "ann"}).code, 0);
   ASSERT_EQ(Run({"put", "/ls/solo/secret", "hidden"}).code, 0);
   ASSERT_EQ(Run({"acl", "/ls/solo/secret", "--read", "only-ann"}).code, 0);

@@ -169,7 +169,8 @@ std::vector<ReleasedRow> ClientRows() {
       {"acl /ls/local/file --read a/b", 64, "bad_path"},  // differs in 0.3
       {"acl /ls/local/file --read $(printf '\\377')", 64, "usage"},
       {"acl /ls/local/file --change nobody", 75, "locked_out"},
-      {"acl /ls/local/file --read nobody", 0, "", "path acl_generation acl_read acl_write acl_change readable"},
+      {"acl /ls/local/file --read nobody", 75, "acl_bypass"},  // accepted before 0.7
+      {"acl /ls/local/file --read nobody --force", 0, "", "path acl_generation acl_read acl_write acl_change readable"},
       {"cat /ls/local/file", 77, "permission_denied"},
       // Locks and sessions
       {"lock /ls/local/lock -- true", 0},
@@ -180,7 +181,7 @@ std::vector<ReleasedRow> ClientRows() {
       {"lock /ls/local/lock --permits 2 -- true", 75, "other_permits"},
       {"lock /ls/local/lock -- printenv BRAMAH_SEQUENCER > stale", 0},
       {"lock /ls/local/held --try -- true", 75, "lock_conflict"},
-      {"lock /ls/local/lock -- sh -c './bramah rm /ls/local/lock > /dev/null; sleep 600'", 76, "lock_lost"},
+      {"lock /ls/local/lock -- sh -c './bramah rm --force /ls/local/lock > /dev/null; sleep 600'", 76, "lock_lost"},
       {"lock /ls/local/held --timeout 2s -- true", 75, "lock_timeout"},
       {"elect /ls/local/primary --value 1 &", 0, "", "event value generation"},
       {"locks list", 0, "",
@@ -242,10 +243,11 @@ std::vector<ReleasedRow> OperatorRows() {
       {"snapshot info backup", 0, "", "cell cell_id incarnation index term replica nodes sessions digest members{id endpoint}"},
       {"snapshot verify backup", 0, "", "file good"},
       {"snapshot diff backup backup", 0, "", "differences"},
-      {"snapshot restore backup --listen 127.0.0.1:1 --dir restored --incarnation 5", 0, "",
+      {"snapshot restore backup --listen 127.0.0.1:1 --dir restored", 75, "cell_runs"},  // accepted before 0.7
+      {"snapshot restore backup --listen 127.0.0.1:1 --dir restored --cell drill --incarnation 5", 0, "",
        "cell replica directory incarnation index start"},
-      {"snapshot restore backup --listen 127.0.0.1:1 --dir again --incarnation 5", 64, "usage"},  // accepted before 0.3
-      {"snapshot restore backup --listen 127.0.0.1:1 --dir restored", 73, "not_empty"},
+      {"snapshot restore backup --listen 127.0.0.1:1 --dir again --incarnation 1", 64, "usage"},  // accepted before 0.3
+      {"snapshot restore backup --listen 127.0.0.1:1 --dir restored --cell drill", 73, "not_empty"},
       // Members
       {"members list", 0, "", kMemberFields},
       {"members add 1=$BRAMAH_ENDPOINTS", 0, "", kMemberFields},

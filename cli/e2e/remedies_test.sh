@@ -110,10 +110,6 @@ with_private_files() {
   advises "cannot create empty/seeds: Permission denied" as_another_user bramah sim run --seeds 0..1 --out empty/seeds
   chmod go+rwX cell cell/[!r]*
   advises "Permission denied; run this as its owner" as_another_user bramah cell up --dir cell --detach
-  bramah snapshot save backups/later --dir cell/r3
-  install -m 644 backups/later backups/earlier
-  as_another_user bramah snapshot restore backups/earlier --dir out/new --listen 127.0.0.1:1 2> said
-  grep -q 'warning: cannot read .*/backups/later, which may show a later incarnation' said || fail "no warning: $(cat said)"
   [ "$(id -u)" -eq 0 ] || return 0
   bramah cert principal ca ann --out ann
   chown 12345 ann/self.pem

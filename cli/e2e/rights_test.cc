@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_replace.h"
@@ -221,7 +222,7 @@ TEST_F(RightsTest, ASuperuserLetsALockedOutOperatorBackIn) {
     for (const nlohmann::json& warning : status["warnings"]) codes += warning["code"].get<std::string>() + " ";
     return codes;
   };
-  ASSERT_EQ(CodeOf("ann", "acl /ls/solo --change nobody --force"), 0);
+  ASSERT_EQ(CodeOf("ann", "acl /ls/solo --change nobody --force --no-recursive"), 0);
   EXPECT_EQ(warnings(), "nobody_operates ");
   EXPECT_EQ(CodeOf("ann", "acl /ls/solo --change operators"), 77);
   EXPECT_EQ(CodeOf("ann", "cell new-secret"), 77);
@@ -241,8 +242,13 @@ TEST_F(RightsTest, ASuperuserLetsALockedOutOperatorBackIn) {
   EXPECT_EQ(warnings(), "nobody_operates ");
 }
 
-TEST_F(RightsTest, ACellWithoutOperatorsCausesAWarningUntilItIsClosed) {
-  ASSERT_NO_FATAL_FAILURE(StartOne({"--tls", Certify(1)}));
+TEST_F(RightsTest, AnEarlierCellWithoutOperatorsIsAProblemUntilItIsClosed) {
+  const std::string member = TakePort();
+  const std::string tls = std::exchange(environment_["BRAMAH_TLS"], "");
+  ASSERT_NO_FATAL_FAILURE(StartOne({}, "solo", member));
+  servers_.clear();
+  environment_["BRAMAH_TLS"] = tls;
+  ASSERT_NO_FATAL_FAILURE(StartOne({"--tls", Certify(1)}, "solo", member));
   const auto warned = [&](const std::string& line) {
     const Finished run = Run(Arguments(line));
     EXPECT_EQ(run.code, 0) << run.err;
@@ -250,9 +256,9 @@ TEST_F(RightsTest, ACellWithoutOperatorsCausesAWarningUntilItIsClosed) {
   };
   EXPECT_TRUE(warned("status"));
   EXPECT_TRUE(warned("cert check"));
-  for (const char* const step : {"create --dir /ls/solo/acl", "put /ls/solo/acl/operators ann",
-                                 "acl /ls/solo/acl/operators --write operators --change operators",
-                                 "acl /ls/solo/acl --write operators --change operators", "acl /ls/solo --change operators"}) {
+  for (const char* const step :
+       {"put --parents /ls/solo/acl/operators ann", "acl /ls/solo/acl --write operators --change operators",
+        "acl /ls/solo --change operators --no-recursive"}) {
     ASSERT_EQ(CodeOf("ann", step), 0) << step;
   }
   EXPECT_FALSE(warned("status"));

@@ -96,7 +96,7 @@ TEST_F(SnapshotTest, WhatIsNoBackupIsSaidSo) {
 TEST_F(SnapshotTest, RestoringTouchesNoDirectoryThatIsAReplicas) {
   ASSERT_NO_FATAL_FAILURE(StartOne({}));
   ASSERT_EQ(Run({"snapshot", "save", File("one")}).code, 0);
-  const std::vector<std::string> restore = {"snapshot", "restore", File("one"), "--listen", "127.0.0.1:1", "--dir"};
+  const std::vector<std::string> restore = {"snapshot", "restore", File("one"), "--cell=drill", "--listen=127.0.0.1:1", "--dir"};
   const auto into = [&](const std::string& directory) {
     std::vector<std::string> command = restore;
     command.push_back(directory);

@@ -55,7 +55,7 @@ class TlsCellTest : public ServersTest {
   // A cell of one that takes only TLS; Run is ann.
   void StartEncrypted() {
     environment_["BRAMAH_TLS"] = Of("ann");
-    StartOne({"--tls", OfReplica(1)});
+    StartOne({"--tls", OfReplica(1), "--operators", "ann"});
   }
   void StartTrio(const std::string& mode) {
     std::string members;
@@ -66,7 +66,8 @@ class TlsCellTest : public ServersTest {
       endpoints += (id == 1 ? "" : ",") + endpoint;
     }
     environment_["BRAMAH_ENDPOINTS"] = endpoints;
-    for (int id = 1; id <= 3; ++id) StartServer("solo", id, {"--members", members, "--tls", OfReplica(id, mode)});
+    for (int id = 1; id <= 3; ++id)
+      StartServer("solo", id, {"--members", members, "--tls", OfReplica(id, mode), "--operators", "ann"});
     ASSERT_TRUE(WaitFor([&] { return Run({"status"}).code == 0; }));
   }
 
@@ -76,8 +77,8 @@ class TlsCellTest : public ServersTest {
   }
   // A replica that ends at once.
   Finished Serve(const std::string& tls) {
-    return Bramah(
-        {"server", "--cell", "solo", "--id", "1", "--dir", scratch_ + "/none", "--members", "1=127.0.0.1:0", "--tls", tls});
+    return Bramah({"server", "--cell", "solo", "--id", "1", "--dir", scratch_ + "/none", "--members", "1=127.0.0.1:0", "--tls",
+                   tls, "--operators", "ann"});
   }
 
   static void ExpectRefused(const Finished& run, int code, const std::string& start) {
@@ -92,7 +93,6 @@ class TlsCellTest : public ServersTest {
 TEST_F(TlsCellTest, TheCertificateSaysWhoTheUserIs) {
   ASSERT_NO_FATAL_FAILURE(StartEncrypted());
   ASSERT_EQ(Run({"put", "/ls/solo/a", "1"}).code, 0);
-  ASSERT_EQ(Run({"create", "--dir", "/ls/solo/acl"}).code, 0);
   ASSERT_EQ(Run({"put", "/ls/solo/acl/writers", "ann"}).code, 0);
   const Finished acl = Run({"acl", "/ls/solo/a", "--write", "writers"});
   ASSERT_EQ(acl.code, 0) << acl.err;
@@ -146,6 +146,25 @@ TEST_F(TlsCellTest, UsersHearWhatTheCellHasAgainstThem) {
   ExpectRefused(Run({"cat", "/ls/solo/a"}), 77, refused + "this replica accepts only encrypted connections; ");
   ExpectRefused(Run({"cert", "check"}), 69,
                 "bramah: unavailable: no replica can be queried: this replica accepts only encrypted connections; ");
+}
+
+TEST_F(TlsCellTest, ALostOptionOpensNoCell) {
+  const auto serve = [this](const std::vector<std::string>& flags) {
+    std::vector<std::string> args = {"server", "--cell=solo", "--id=1", "--members=1=127.0.0.1:0", "--dir=" + scratch_ + "/1"};
+    args.insert(args.end(), flags.begin(), flags.end());
+    return Bramah(args);
+  };
+  ExpectRefused(serve({"--tls", OfReplica(1)}), 78, "bramah: no_operators: ");
+  ASSERT_NO_FATAL_FAILURE(StartEncrypted());
+  const std::string backup = scratch_ + "/backup";
+  ASSERT_EQ(Run({"snapshot", "save", backup}).code, 0);
+  EXPECT_EQ(Run({"snapshot", "save", scratch_ + "/1/identity"}).code, 64);
+  servers_.clear();
+  ExpectRefused(serve({}), 78, "bramah: requires_tls: ");
+  ASSERT_EQ(Bramah({"snapshot", "restore", backup, "--dir", scratch_ + "/2", "--listen=127.0.0.1:1"}).code, 0);
+  ExpectRefused(Bramah({"server", "--cell=solo", "--id=2", "--members=2=127.0.0.1:0", "--dir", scratch_ + "/2"}), 78,
+                "bramah: requires_tls: ");
+  EXPECT_NE(serve({"--tls", ""}).err.find("bad_configuration: --tls is empty"), std::string::npos);
 }
 
 TEST_F(TlsCellTest, AReplicaDoesNotStartWithWrongFiles) {
@@ -206,8 +225,8 @@ TEST_F(TlsCellTest, ACellGoesFromPlaintextToTlsAsCertCheckSays) {
   set_modes("dial");
   ASSERT_TRUE(WaitFor([&] {
     const json check = json::parse(Run({"cert", "check", "-o", "json"}).out);
-    return check["faults"].size() == 2 && check["faults"][0]["code"] == "plaintext_clients" &&
-           check["faults"][0]["blocks"] == true && check["faults"][1]["code"] == "everyone_operates";
+    return check["faults"].size() == 1 && check["faults"][0]["code"] == "plaintext_clients" &&
+           check["faults"][0]["blocks"] == true;
   })) << Run({"cert", "check"}).out;
   EXPECT_NE(Run({"status"}).out.find("connections without TLS: 'bob' ("), std::string::npos);
   EXPECT_TRUE(bob->process().running());

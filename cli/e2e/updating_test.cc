@@ -16,7 +16,8 @@ class AbsentFounderTest : public ServersTest {
     const std::string second = TakePort();
     absent_ = TakePort();
     zookeeper_ = TakePort();
-    flags_ = {"--members", "1=" + first + ",2=" + second + ",3=" + absent_, "--election-min", kTestElectionMin};
+    flags_ = {"--members", "1=" + first + ",2=" + second + ",3=" + absent_, "--found-with=majority", "--election-min",
+              kTestElectionMin};
     environment_["BRAMAH_ENDPOINTS"] = first + "," + second;
     std::vector<std::string> with_zookeeper = flags_;
     with_zookeeper.insert(with_zookeeper.end(), {"--zookeeper", zookeeper_});

@@ -33,7 +33,7 @@ class ZooKeeperTest : public ServersTest {
 };
 
 TEST_F(ZooKeeperTest, PlaintextNeedsTheNameOfAPrincipal) {
-  for (const std::string value : {"false", "True", "off", "--plaintext", "127.0.0.1:2181"}) {
+  for (const std::string value : {"false", "True", "off", "127.0.0.1:2181"}) {
     ExpectRefused({"server", "--cell", "c", "--id", "1", "--dir", scratch_ + "/1", "--members", "1=127.0.0.1:1", "--zookeeper",
                    "127.0.0.1:2", "--zookeeper-plaintext=" + value},
                   78, "takes the name of a principal");

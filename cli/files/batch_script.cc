@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "net_real/base/words.h"
 #include "ui/terminal/shell_word.h"
 #include "ui/terminal/text.h"
 
@@ -24,7 +25,8 @@ const char* const kBatchGrammar =
     "$'...' with \\n, \\t and \\xHH. Nothing is expanded. A VALUE is the literal rest of the line, including quotes:\n"
     "put /ls/local/a \"x\" writes three characters. Only after a quoted PATH can the VALUE be quoted too; its quotes are\n"
     "then removed, and it can contain line breaks. Ambiguous input is rejected: a backslash before a space, a tab in a\n"
-    "PATH, or 'put /ls/local/my file new' when a file named 'my file' exists.\n\n"
+    "PATH, 'put /ls/local/my file new' when a file named 'my file' exists, or a guard's literal VALUE that is in quotes\n"
+    "or ends with a space.\n\n"
     "Every line is checked against the state before the batch. So no line can depend on another, as a file does on its\n"
     "new directory, and no two can change the same node.\n\n"
     "The script may be UTF-8, or UTF-16 with a byte-order mark. It may have any consistent style of line endings.";
@@ -121,6 +123,7 @@ class LineReader {
     const std::string_view what = TakeWord(&rest_);
     if (what == "is") {
       guard.set_equals(true);
+      if (auto failure = CheckPlainGuard()) return failure;
       return ReadValue(&guard);
     }
     if (what == "absent") guard.set_path(line_.target.path);
@@ -165,6 +168,17 @@ class LineReader {
       return Malformed(line_.number, "a quote inside a PATH is part of the name, but this one appears to quote a space",
                        in_quotes);
     return std::nullopt;
+  }
+
+  // Such a guard would be false without a word.
+  std::optional<Failure> CheckPlainGuard() const {
+    if (line_.quoted && BeginsQuoted(rest_)) return std::nullopt;
+    const std::string remedy = "quote both the PATH and the VALUE";
+    if (net_real::TrimmedRight(rest_) != rest_)
+      return Malformed(line_.number, "the guard's VALUE ends with white space", "remove it, or " + remedy);
+    const bool has_quotes = rest_.size() > 1 && (rest_.front() == '"' || rest_.front() == '\'') && rest_.back() == rest_.front();
+    if (!has_quotes) return std::nullopt;
+    return Malformed(line_.number, "the quotes would be part of the guard's VALUE", "remove them, or " + remedy);
   }
 
   std::optional<Failure> ReadValue(v1::Command* part) {

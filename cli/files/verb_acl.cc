@@ -7,11 +7,12 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_join.h"
 #include "bramah/handle.h"
+#include "bramah/recipes.h"
 #include "cli/client/library.h"
-#include "cli/files/acl_reader.h"
-#include "cli/files/lock_out.h"
+#include "cli/client/acl_reader.h"
+#include "cli/client/lock_out.h"
+#include "cli/files/bypasses.h"
 #include "cli/files/verbs.h"
 #include "core/api/path.h"
 #include "core/wire/utf8.h"
@@ -31,6 +32,8 @@ struct AclArgs {
   Acl acl;  // names; empty: as they are
   std::optional<uint64_t> if_generation;
   bool force = false;
+  bool recursive = false;
+  bool only = false;
 
   bool sets() const { return !acl.read.empty() || !acl.write.empty() || !acl.change.empty(); }
 };
@@ -50,50 +53,20 @@ class AclAdvisor {
     add(names_.write, "write");
     add(names_.change, "change the ACL of");
     for (const auto& [acl, right] : rights) TellOf(acl, right, acls_.Read(acl));
-    if (!warned_ || !context_.json) WarnOfBypass(rights);  // programs that read JSON expect one object
   }
 
  private:
-  // A restriction is void while every principal can edit its list or set other names.
-  void WarnOfBypass(const std::map<std::string, std::string>& rights) {
-    const std::string name = acls_.NameOf(path_);
-    const std::string& change = names_.change;
-    const std::string owners = change.empty() || change == "everyone" || change == "nobody" ? "NAME" : change;
-    std::vector<std::string> ways;
-    std::vector<std::string> commands;
-    bool restricts = false;
-    for (const auto& [acl, right] : rights) {
-      restricts = restricts || acl != "everyone";
-      if (acl == "everyone" || acl == "nobody") continue;
-      const absl::StatusOr<Stat> list = acls_.GetStat("/acl/" + acl);
-      if (!list.ok() || (list->acl.write != "everyone" && list->acl.change != "everyone")) continue;
-      ways.push_back("add itself to " + acls_.NameOfList(acl));
-      commands.push_back(QuotedLine({"bramah", "acl", acls_.NameOfList(acl), "--write", owners, "--change", owners}));
-    }
-    const absl::StatusOr<Stat> node = acls_.GetStat(path_);
-    if (restricts && node.ok() && node->acl.change == "everyone") {
-      ways.push_back("change the ACL of " + name);
-      commands.push_back(QuotedLine({"bramah", "acl", name, "--change", owners}));
-    }
-    if (ways.empty()) return;
-    Warn(context_, "every principal can still " + absl::StrJoin(ways, " or "),
-         std::string(owners == "NAME" ? "restrict that too, with an ACL of your own as NAME: " : "restrict that too: ") +
-             absl::StrJoin(commands, " && "));
-  }
-
   void TellOf(const std::string& acl, const std::string& right, Listing listing) {
     const std::string list = acls_.NameOfList(acl);
     const std::string name = acls_.NameOf(path_);
     if (listing == Listing::kMissing || listing == Listing::kEmpty) {
       const std::string make =
           acls_.Exists("/acl") ? "" : QuotedLine({"bramah", "create", "--dir", acls_.NameOf("/acl")}) + " && ";
-      warned_ = true;
       Warn(context_,
            list + (listing == Listing::kMissing ? " does not exist" : " is empty") + ", so nobody may " + right + " " + name,
            "list the allowed principals, separated by spaces: " + make +
-               QuotedLine({"bramah", "put", list, context_.principal + " ..."}));
+               QuotedLine({"bramah", "put", list, context_.principal}));
     } else if (listing == Listing::kOthers && acl == names_.change) {
-      warned_ = true;
       Warn(context_,
            "you may not change the ACL of " + name + " any more, because " + list + " does not list '" + context_.principal + "'",
            "ask a listed principal, or add yourself if you can write the list");
@@ -104,7 +77,6 @@ class AclAdvisor {
   const AclReader& acls_;
   const std::string& path_;
   const Acl& names_;
-  bool warned_ = false;
 };
 
 // An empty name is not known: no ACL is called so.
@@ -119,9 +91,48 @@ void PrintJson(const std::string& path, uint64_t generation, const Acl& acl, boo
   std::printf("%s\n", JsonText(json, 2).c_str());
 }
 
-absl::Status Set(Session& session, const AclArgs& args, const std::string& name, uint64_t* generation) {
+absl::Status SetOne(Session& session, const std::string& name, const Acl& names, std::optional<uint64_t> if_generation,
+                    uint64_t* generation) {
   absl::StatusOr<Handle> node = Handle::Open(session, name, {.write = false, .change_acl = true});
-  return node.ok() ? node->SetAcl(args.acl, {.generation = args.if_generation}, generation) : node.status();
+  return node.ok() ? node->SetAcl(names, {.generation = if_generation}, generation) : node.status();
+}
+
+void TellAlso(const Context& context, const std::string& what) {
+  if (!context.json) std::fprintf(stderr, "also %s\n", OneLine(what).c_str());
+}
+
+// The library's remedies name its own options.
+Failure FailureOfTree(const absl::Status& status) {
+  Failure failure = FailureOf(status);
+  if (failure.code == "shared_acl") failure.remedy = "add --recursive for the whole tree, or --no-recursive for this node alone";
+  if (failure.code == "denied_below") failure.remedy = "ask its owner, or add --force to leave such nodes out";
+  return failure;
+}
+
+// Sets the names, and closes the ways around them. `generation`: receives the node's new one.
+std::optional<Failure> Set(const Context& context, Session& session, const AclReader& acls, const AclArgs& args,
+                           const std::string& path, uint64_t* generation) {
+  Closure closure;
+  if (auto failure = CloseBypasses(acls, path, args.acl, args.force, &closure)) return failure;
+  if (auto failure = args.force ? std::nullopt : RefuseLockOutByNames(acls, path, closure.names)) return failure;
+  const std::string name = acls.NameOf(path);
+  if (args.only) {
+    const absl::Status status = SetOne(session, name, closure.names, args.if_generation, generation);
+    if (!status.ok()) return FailureOf(status);
+  } else {
+    const absl::StatusOr<uint64_t> below =
+        SetTreeAcl(session, name, closure.names, {args.recursive, args.force, args.if_generation, generation});
+    if (!below.ok()) return FailureOfTree(below.status());
+    if (*below > 0)
+      TellAlso(context, "set the names of " + std::to_string(*below) + (*below == 1 ? " node" : " nodes") + " below " + name);
+  }
+  if (closure.names.change != args.acl.change) TellAlso(context, "set --change " + closure.names.change + ", which was everyone");
+  for (const auto& [list, names] : closure.lists) {
+    const absl::Status status = SetOne(session, acls.NameOf(list), names, std::nullopt, nullptr);
+    if (!status.ok()) return FailureOf(status);
+    TellAlso(context, "restricted " + acls.NameOf(list) + ", to which everyone could add itself");
+  }
+  return std::nullopt;
 }
 
 // `set`: the generation of names that were set. Who took the right to read from himself has done what he wanted.
@@ -144,23 +155,23 @@ absl::Status Show(const Context& context, Session& session, const AclArgs& args,
 // Sets the names that are given, and shows all three.
 int RunAcl(const Context& context, const AclArgs& args) {
   GlobalName target;
-  if (auto failure = ParseTarget(args.path, &target)) return Report(context, *failure);
+  if (auto failure = (args.sets() ? ParseNode : ParseTarget)(args.path, &target)) return Report(context, *failure);
   for (const std::string* acl : {&args.acl.read, &args.acl.write, &args.acl.change}) {
     if (acl->empty() || IsCellName(*acl)) continue;
     return Report(context, {net_real::kExitUsage, IsUtf8(*acl) ? "bad_path" : "usage",
                             "'" + Escaped(*acl) + "' is not a valid ACL name",
                             "pass only NAME of the file /ls/<cell>/acl/NAME: 1 to 255 bytes of UTF-8, not '.' or '..'"});
   }
-  absl::StatusOr<Session> session = OpenSession(context, target.cell);
+  if (const absl::Status status = CheckGlobals(context, target.cell); !status.ok()) return Finish(context, status);
+  Options options = OptionsOf(context, target.cell);
+  if (args.sets()) options.total_timeout = absl::InfiniteDuration();  // A tree may be of any size.
+  absl::StatusOr<Session> session = Session::Open(options);
   if (!session.ok()) return Finish(context, session.status());
   const AclReader acls(*session, target.cell, context.principal);
-  if (!args.force) {
-    if (auto failure = RefuseLockOutByNames(acls, target.path, args.acl)) return Report(context, *failure);
-  }
-  const std::string name = FormatGlobalName(target.cell, target.path);
   uint64_t generation = 0;
-  absl::Status status = args.sets() ? Set(*session, args, name, &generation) : absl::OkStatus();
-  if (status.ok()) status = Show(context, *session, args, name, generation);
+  if (auto failure = args.sets() ? Set(context, *session, acls, args, target.path, &generation) : std::nullopt)
+    return Report(context, *failure);
+  const absl::Status status = Show(context, *session, args, acls.NameOf(target.path), generation);
   if (status.ok() && args.sets()) AclAdvisor(context, acls, target.path, args.acl).Tell();
   return Finish(context, status);
 }
@@ -179,14 +190,19 @@ void AddAclVerb(CLI::App& app, Context& context) {
       ->type_name("NAME");
   verb->add_option("--change", args->acl.change, "ACL for changing the node's ACL names")->check(named)->type_name("NAME");
   verb->add_option("--if-generation", args->if_generation, "Apply only if the ACL generation is N")->type_name("N");
-  verb->add_flag("--force", args->force, "Set --change even if that causes exit 75");
+  CLI::Option* const recursive =
+      verb->add_flag("-r,--recursive", args->recursive, "Also replace the node's former names on the nodes below it");
+  verb->add_flag("--no-recursive", args->only, "Change no node below it, even if that stays open to everyone")
+      ->excludes(recursive);
+  verb->add_flag("--force", args->force, "Set the names even if that locks you out, or leaves a way around them");
   verb->footer(
       "An ACL is the cell's file /acl/NAME, which lists principals separated by spaces or line breaks. 'everyone' and\n"
-      "'nobody' need no file. A missing file counts as an empty list and causes a warning. New nodes inherit their\n"
-      "directory's ACL names. Permissions are checked when a node is opened or removed, or its ACL names are set.\n"
-      "A warning also appears while every principal can edit a list or change the node's ACL names.\n"
-      "Exit 77: permission denied. Exit 75: nobody could undo the change, or you could not and the node is the root,\n"
-      "/acl or an ACL file.");
+      "'nobody' need no file. A missing file counts as an empty list. New nodes inherit their directory's ACL names.\n"
+      "Rights are checked at every call, event and grant; a holder keeps its lock.\n\n"
+      "A restriction leaves no way around it. It also applies to the nodes below that have 'everyone' for that right. If\n"
+      "everyone may change the node's ACL names or edit a list that you name, that is restricted too.\n"
+      "Exit 77: permission denied. Exit 75: nodes below share a name that you replace; a way around would remain; or nobody\n"
+      "could undo the change, or you could not and the node is the root, /acl or an ACL file.");
   verb->callback([args, &context] { context.run = [args, &context] { return RunAcl(context, *args); }; });
 }
 

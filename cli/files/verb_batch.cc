@@ -10,9 +10,9 @@
 #include "bramah/batch.h"
 #include "bramah/handle.h"
 #include "cli/client/library.h"
-#include "cli/files/acl_list.h"
 #include "cli/files/batch_script.h"
-#include "cli/files/lock_out.h"
+#include "cli/client/lock_out.h"
+#include "cli/files/held_locks.h"
 #include "cli/files/verbs.h"
 #include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
@@ -159,6 +159,8 @@ std::optional<Failure> Make(const Context& context, const BatchScript& script, c
   for (const BatchLine* line : all) {
     if (auto failure = FindAmbiguity(*session, *line)) return failure;
     if (auto failure = force ? std::nullopt : FindLockOut(context, *session, *line)) return failure;
+    if (force || line->part.kind() != v1::DELETE) continue;
+    if (auto failure = RefuseHeldLock(*session, TargetOf(*line), /*below=*/false, sequencer)) return failure;
   }
   Handles handles;
   if (auto failure = OpenNodes(*session, script, &handles)) return failure;
@@ -179,11 +181,9 @@ int RunBatch(const Context& context, const std::string& file, const std::optiona
   std::vector<const BatchLine*> changes = AllOf(script);
   changes.erase(changes.begin(), changes.begin() + static_cast<ptrdiff_t>(script.guards.size()));
   for (const BatchLine* line : changes) {
-    if (auto failure = force ? std::nullopt : RefuseAclComment(line->target.path, line->part.contents()))
-      return Report(context, *failure);
+    if (auto failure = RefuseBadPrincipals(line->target.path, line->part.contents())) return Report(context, *failure);
   }
   if (auto failure = Make(context, script, sequencer, force)) return Report(context, WithHint(*failure, script));
-  for (const BatchLine* line : changes) WarnOfAclList(context, line->target.path, line->part.contents());
   return net_real::kExitOk;
 }
 
@@ -196,7 +196,7 @@ void AddBatchVerb(CLI::App& app, Context& context) {
   const auto sequencer = std::make_shared<std::optional<std::string>>();
   AddSequencerOption(*verb, *sequencer);
   const auto force = std::make_shared<bool>(false);
-  AddAclForceFlag(*verb, *force);
+  verb->add_flag("--force", *force, "Remove a file even if its lock is held, or change an ACL even if that locks you out");
   verb->footer(std::string("Script syntax:\n") + kBatchGrammar);
   verb->callback([=, &context] { context.run = [=, &context] { return RunBatch(context, *file, *sequencer, *force); }; });
 }

@@ -13,8 +13,8 @@
 #include "bramah/internal/client/outcome_status.h"
 #include "bramah/recipes.h"
 #include "cli/client/library.h"
-#include "cli/files/acl_list.h"
-#include "cli/files/lock_out.h"
+#include "cli/client/lock_out.h"
+#include "cli/files/held_locks.h"
 #include "cli/files/verbs.h"
 #include "cli/process/loop.h"
 #include "core/base/problem.h"
@@ -114,8 +114,6 @@ void WarnOfList(const Context& context, const std::string& name, const std::stri
   if (path == kOperatorsFile && !lock::Lists(contents, context.principal)) {
     Warn(context, "the list of operators does not include you, '" + Escaped(context.principal) + "'",
          "if that is a mistake, ask an operator, or see the section \"Operators\" of docs/certificates.md");
-  } else {
-    WarnOfAclList(context, path, contents);
   }
 }
 
@@ -142,21 +140,25 @@ absl::StatusOr<Batch::Result> CommitFenced(Session& session, const FileArgs& arg
 template <class T>
 absl::StatusOr<T> OnlyOf(const absl::StatusOr<Batch::Result>& result, std::vector<T> Batch::Result::*values) {
   if (!result.ok()) return result.status();
-  return ((*result).*values).empty() ? 0 : ((*result).*values).front();
+  return ((*result).*values).empty() ? T() : ((*result).*values).front();
 }
 
 // With a generation there is nothing to create: a file that is gone has changed.
-absl::StatusOr<uint64_t> WriteNode(const FileArgs& args, const std::string& name, Session& session) {
-  if (!args.sequencer.has_value()) return session.Write(name, args.contents, {args.if_generation, args.parents});
+absl::StatusOr<uint64_t> WriteNode(const FileArgs& args, const std::string& name, Session& session, bool* created) {
+  if (!args.sequencer.has_value())
+    return session.Write(name, args.contents, {.generation = args.if_generation, .parents = args.parents, .created = created});
   const Batch write = Batch().Write(name, args.contents, {args.if_generation});
-  return OnlyOf(CommitFenced(session, args, name, write, args.parents && !args.if_generation), &Batch::Result::generations);
+  const absl::StatusOr<Batch::Result> result = CommitFenced(session, args, name, write, args.parents && !args.if_generation);
+  *created = OnlyOf(result, &Batch::Result::created).value_or(false);
+  return OnlyOf(result, &Batch::Result::generations);
 }
 
 int Put(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
   if (auto failure = CheckLockOut(context, args, name, session, args.contents)) return Report(context, *failure);
-  const absl::StatusOr<uint64_t> written = WriteNode(args, name, session);
+  bool created = false;
+  const absl::StatusOr<uint64_t> written = WriteNode(args, name, session, &created);
   if (!written.ok()) return Finish(context, written.status());
-  if (context.json) Print({{"path", args.path}, {"created", *written == 1}, {"content_generation", *written}});
+  if (context.json) Print({{"path", args.path}, {"created", created}, {"content_generation", *written}});
   WarnOfList(context, name, args.contents);
   return net_real::kExitOk;
 }
@@ -234,6 +236,8 @@ Failure FailureOfRemoval(const absl::Status& status) {
 
 int Remove(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
   if (auto failure = CheckLockOut(context, args, name, session, std::nullopt)) return Report(context, *failure);
+  if (auto failure = args.force ? std::nullopt : RefuseHeldLock(session, name, /*below=*/false, args.sequencer))
+    return Report(context, *failure);
   const absl::Status removed =
       args.sequencer.has_value() ? Batch().IfHeld(*args.sequencer).Remove(name).Commit(session).status() : session.Remove(name);
   if (!removed.ok()) return Report(context, FailureOfRemoval(removed));
@@ -248,6 +252,8 @@ int RemoveRecursively(const Context& context, const FileArgs& args, const std::s
   // If this is the directory of ACLs, it contains the list of those who may write it.
   const std::string writers = name + "/" + (top.ok() ? top->acl.write : "");
   if (auto failure = CheckLockOut(context, args, writers, session, std::nullopt)) return Report(context, *failure);
+  if (auto failure = args.force ? std::nullopt : RefuseHeldLock(session, name, /*below=*/true, args.sequencer))
+    return Report(context, *failure);
   const bool has_operators = session.GetStat(name + "/operators").ok();
   const absl::StatusOr<uint64_t> removed =
       args.sequencer.has_value() ? RemoveTreeIfHeld(session, name, *args.sequencer) : RemoveTree(session, name);
@@ -316,7 +322,9 @@ std::optional<Failure> TakeContents(const GlobalName& target, FileArgs& args) {
     }
   }
   if (args.contents.size() > kContentBytesMax) return too_large;
-  return args.force ? std::nullopt : RefuseAclComment(target.path, args.contents);
+  if (!args.has_contents && args.contents.empty())
+    return UsageFailure("there is no VALUE, and standard input is empty", "to write an empty file, pass \"\" or - as the VALUE");
+  return RefuseBadPrincipals(target.path, args.contents);
 }
 
 // The sequencer comes first: if its variable is unset and unquoted, the option has taken the path.
@@ -399,7 +407,7 @@ void AddContents(CLI::App& verb, const std::shared_ptr<FileArgs>& args, const st
   };
   verb.add_option_function<std::string>("value", set, help)->type_name("VALUE");
   verb.add_flag("--parents", args->parents, "Create missing parent directories");
-  AddAclForceFlag(verb, args->force);
+  verb.add_flag("--force", args->force, "Write an ACL file even if that locks you out");
 }
 
 }  // namespace
@@ -415,7 +423,7 @@ void AddFileVerbs(CLI::App& app, Context& context) {
   AddSequencerOption(*add, add_args->sequencer);
   auto put_args = std::make_shared<FileArgs>();
   CLI::App* put = AddVerb(app, context, "put", "Set the contents of a file, creating it if needed", put_args, Put);
-  AddContents(*put, put_args, "Contents; standard input if absent or -");
+  AddContents(*put, put_args, "Contents; standard input if - or absent, in which case it may not be empty");
   put->add_option("--if-generation", put_args->if_generation, "Write only if the content generation is N")->type_name("N");
   AddSequencerOption(*put, put_args->sequencer);
   put->callback([put_args, &context] { context.run = [put_args, &context] { return RunPut(context, *put_args); }; });
@@ -434,8 +442,8 @@ void AddFileVerbs(CLI::App& app, Context& context) {
   auto rm_args = std::make_shared<FileArgs>();
   CLI::App* rm = AddVerb(app, context, "rm", "Remove a file or a directory", rm_args, Remove);
   rm->add_flag("-r,--recursive", rm_args->recursive,
-               "Also remove everything below it, even locked files; stop at the first error");
-  rm->add_flag("--force", rm_args->force, "Remove an ACL even if that locks you out");
+               "Also remove everything below it; stop at the first error");
+  rm->add_flag("--force", rm_args->force, "Remove a file even if its lock is held, or an ACL even if that locks you out");
   AddSequencerOption(*rm, rm_args->sequencer);
   rm->callback([rm_args, &context] { context.run = [rm_args, &context] { return RunRemove(context, *rm_args); }; });
   AddReadVerb(app, context, "stat", "Show a node's metadata and lock state", Stat);

@@ -7,6 +7,7 @@
 #include "asio/io_context.hpp"
 #include "asio/post.hpp"
 #include "bramah/handle.h"
+#include "bramah/internal/client/outcome_status.h"
 #include "cli/client/library.h"
 #include "cli/files/verbs.h"
 #include "cli/process/loop.h"
@@ -58,13 +59,15 @@ class EventPrinter {
   void On(const Happening& happening) {
     if (done()) return;
     expired_ = happening == kSessionEnded;
-    if (expired_) return;
+    denied_ = happening == kAccessLost;
+    if (expired_ || denied_) return;
     Print(WordOf(happening), happening.generation);
     if ((happening & kOfTheNode) != 0) ++printed_;
     removed_ = happening == kRemoved;
   }
   bool expired() const { return expired_; }
-  bool done() const { return expired_ || removed_ || (most_ != 0 && printed_ >= most_); }
+  bool denied() const { return denied_; }
+  bool done() const { return expired_ || denied_ || removed_ || (most_ != 0 && printed_ >= most_); }
 
  private:
   const bool json_;
@@ -73,6 +76,7 @@ class EventPrinter {
   uint64_t printed_ = 0;
   bool removed_ = false;
   bool expired_ = false;
+  bool denied_ = false;
 };
 
 int RunWatch(const Context& context, const WatchArgs& args) {
@@ -89,6 +93,7 @@ int RunWatch(const Context& context, const WatchArgs& args) {
                                                    {.write = false, .events = kOfTheNode | kOfTheSession, .on_event = tell});
   if (!node.ok()) return Finish(context, node.status());
   AwaitSignal([&] { printer.Print("watching", node->generation()); }, [&printer] { return printer.done(); }, io);
+  if (printer.denied()) return Finish(context, StatusOf(v1::PERMISSION_DENIED, args.path));
   if (!printer.expired()) return net_real::kExitOk;
   return Report(context,
                 {net_real::kExitUnavailable, "session_expired", Problem::FromLine(session->status().why).cause,

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "cli/cert/certificate_authority.h"
+#include "core/api/principal.h"
 #include "net_real/base/input.h"
 #include "net_real/base/words.h"
 #include "net_real/tls/certificate.h"
@@ -121,6 +122,8 @@ std::optional<Failure> CellCertificates::SetMode(TlsMode mode) const {
   return std::nullopt;
 }
 
+std::string CellCertificates::UserPrincipal() const { return PrincipalIn(UserPath()); }
+
 std::optional<Failure> CellCertificates::IssueToUser(const std::string& principal) const {
   const std::string present = PrincipalIn(UserPath());
   const std::string name = !principal.empty() ? principal : !present.empty() ? present : login_;
@@ -128,11 +131,9 @@ std::optional<Failure> CellCertificates::IssueToUser(const std::string& principa
     return Failure{net_real::kExitUsage, "usage", "this user has no login name, which a certificate requires",
                    "pass --principal"};
   }
-  if (!net_real::ParseTlsName(net_real::UriOf({directory_.plan().name, 0, name})).has_value()) {
-    return Failure{
-        net_real::kExitUsage, "usage",
-        "'" + name + "' is not a valid name for a certificate: 1 to 255 bytes of UTF-8 without spaces or control characters",
-        "pass another --principal"};
+  if (name != present && !IsPrincipalName(name)) {
+    return Failure{net_real::kExitUsage, "usage", "no ACL can name '" + name + "': " + kPrincipalNameRule,
+                   "pass another --principal"};
   }
   if (name != present) unlink((UserPath() + "/self.pem").c_str());  // the CA replaces nobody's certificate by another's
   return Issue(0, name, UserPath());

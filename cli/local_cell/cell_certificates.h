@@ -33,6 +33,8 @@ class CellCertificates {
 
   // The rest only if they exist. Where there is no room for a new certificate the present one does.
 
+  // The principal of the user's certificate.
+  std::string UserPrincipal() const;
   // New certificates for all members and the user. Empty `principal`: he keeps the one that he has.
   std::optional<net_real::Failure> Renew(const std::string& principal) const;
   // A certificate for a replica that has none, and the mode of the others.

@@ -113,7 +113,7 @@ class CellUp {
     if (tls_ != nullptr) lines += "export BRAMAH_TLS=" + Quoted(certificates_.UserPath()) + "\n";
     // The certificates of an earlier cell would keep the shell's commands from this one.
     const char* const inherited = std::getenv("BRAMAH_TLS");
-    if (tls_ == nullptr && inherited != nullptr && *inherited != '\0') lines += "export BRAMAH_TLS=\n";
+    if (tls_ == nullptr && inherited != nullptr && *inherited != '\0') lines += "unset BRAMAH_TLS\n";
     return lines;
   }
 

@@ -56,6 +56,9 @@ std::vector<std::string> ReplicaProcesses::CommandLine(uint32_t id, const Replic
   line.insert(line.end(), {"--founding-wait", "0s"});  // the directories are its own, so it knows that the cell is new
   if (joins) line.insert(line.end(), {"--listen", replica.endpoint});
   if (replica.certified) line.insert(line.end(), {"--tls", certificates_.ReplicaPath(id)});
+  const bool has_operators =
+      std::ranges::any_of(options_.server, [](const auto& word) { return word.starts_with("--operators"); });
+  if (replica.certified && !has_operators) line.insert(line.end(), {"--operators", certificates_.UserPrincipal()});
   if (options_.zookeeper) line.insert(line.end(), {"--zookeeper", ZooKeeperEndpoint(id)});
   line.insert(line.end(), options_.server.begin(), options_.server.end());
   return line;
@@ -77,7 +80,7 @@ std::optional<Failure> ReplicaProcesses::Start(uint32_t id) {
   replica.process = std::make_unique<Process>();
   SpawnOptions spawn;
   spawn.argv = CommandLine(id, replica);
-  spawn.environment = {{"BRAMAH_TLS", ""}};  // the user's
+  spawn.unset = {"BRAMAH_TLS"};  // the user's
   spawn.own_group = true;  // a Ctrl-C reaches this process, which stops them in order
   const int error = replica.process->Start(spawn);
   if (error == 0) return std::nullopt;

@@ -6,11 +6,14 @@
 #include <utility>
 
 #include "asio/post.hpp"
+#include "cli/client/library.h"
+#include "cli/client/lock_out.h"
 #include "cli/lock/hold.h"
 #include "cli/lock/run_under_lock.h"
 #include "cli/lock/verbs.h"
 #include "cli/process/loop.h"
 #include "core/api/path.h"
+#include "core/api/principal.h"
 #include "core/base/problem.h"
 #include "nlohmann/json.hpp"
 #include "ui/terminal/context.h"
@@ -56,11 +59,20 @@ int Serve(const Context& context, Holding& holding, const LockWish& wish, const 
   return Report(context, LockLost(wish.name, active ? "its node was deleted" : Problem::FromLine(session.why).cause));
 }
 
-int RunElect(const Context& context, LockWish wish, const std::string& value) {
-  if (auto failure = ParseTarget(wish.name, &wish.target)) return Report(context, *failure);
+std::optional<Failure> CheckAclFile(const Context& context, const GlobalName& file, const std::string& value, bool force) {
+  if (auto failure = RefuseBadPrincipals(file.path, value)) return failure;
+  if (force || !IsAclFile(file.path)) return std::nullopt;
+  absl::StatusOr<Session> session = OpenSession(context, file.cell);
+  if (!session.ok()) return FailureOf(session.status());
+  return RefuseLockOutByContents(AclReader(*session, file.cell, context.principal), file.path, value);
+}
+
+int RunElect(const Context& context, LockWish wish, const std::string& value, bool force) {
+  if (auto failure = ParseNode(wish.name, &wish.target)) return Report(context, *failure);
   if (value.size() > kContentBytesMax) {
     return Report(context, {net_real::kExitBadData, "too_large", "the value is larger than 256 KiB", "store a reference to it"});
   }
+  if (auto failure = CheckAclFile(context, wish.target, value, force)) return Report(context, *failure);
   std::string shown;  // the primary, whenever it changes
   const auto show = [&](const std::string& primary) {
     if (primary.empty() || primary == shown) return;
@@ -86,6 +98,8 @@ void AddElectVerb(CLI::App& app, Context& context) {
   auto value = std::make_shared<std::string>();
   verb->add_option("path", wish->name, "/ls/<cell>/...; the file is created if needed")->required()->type_name("PATH");
   verb->add_option("--value", *value, "Value to publish, for example an address")->required()->type_name("V");
+  auto force = std::make_shared<bool>(false);
+  verb->add_flag("--force", *force, "Publish the value in an ACL file even if that locks you out");
   AddLockOptions(*verb, 0, wish);
   AddTokenOption(*verb, &wish->token);
   verb->footer(
@@ -93,8 +107,8 @@ void AddElectVerb(CLI::App& app, Context& context) {
       "a signal. The other candidates print 'primary V' whenever the primary changes, and wait indefinitely unless\n"
       "--timeout is given.\n"
       "Exit 76: the lock may have been lost, so this process is no longer the primary.");
-  verb->callback([wish, value, &context] {
-    context.run = [wish, value, &context] { return EndAsAsked(RunElect(context, *wish, *value)); };
+  verb->callback([wish, value, force, &context] {
+    context.run = [wish, value, force, &context] { return EndAsAsked(RunElect(context, *wish, *value, *force)); };
   });
 }
 

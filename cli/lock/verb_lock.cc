@@ -21,7 +21,7 @@ bool IsBusy(const Failure& failure, const LockWish& wish, Holding& holding) {
 }
 
 int RunLock(const Context& context, LockWish wish, std::optional<int> conflict_code) {
-  if (auto failure = ParseTarget(wish.name, &wish.target)) return Report(context, *failure);
+  if (auto failure = ParseNode(wish.name, &wish.target)) return Report(context, *failure);
   if (context.command.empty()) return Report(context, UsageFailure("no command", "write 'bramah lock PATH -- CMD ARGS...'"));
   if (conflict_code.has_value() && !wish.try_only && !context.timeout_given)
     return Report(context, UsageFailure("--conflict-exit-code has no effect on a lock that waits", "add --try or --timeout"));

@@ -11,6 +11,7 @@
 #include "absl/strings/strip.h"
 #include "absl/time/clock.h"
 #include "cli/client/library.h"
+#include "cli/client/lock_out.h"
 #include "cli/daemon/daemon.h"
 #include "cli/mirror/verbs.h"
 #include "cli/process/loop.h"
@@ -27,6 +28,7 @@ struct MirrorArgs {
   std::string target;
   bool once = false;
   bool adopt = false;
+  bool force = false;
   bool dry_run = false;
   Duration rescan = 60 * kSecond;
 };
@@ -168,6 +170,24 @@ std::optional<Failure> ParseMirrorArgs(const MirrorArgs& args, mirror::Settings*
   return UsageFailure("--rescan is too short", "pass 1s or more; events already propagate changes immediately");
 }
 
+// A copy at /acl replaces each list by that of the source, or removes it.
+std::optional<Failure> FindMirrorsLockOut(const Context& context, const mirror::Settings& settings) {
+  if (settings.target.path != "/acl") return std::nullopt;
+  absl::StatusOr<Session> source = OpenSession(context, settings.source.cell);
+  absl::StatusOr<Session> target = OpenSession(context, settings.target.cell);
+  if (!source.ok() || !target.ok()) return FailureOf(source.ok() ? target.status() : source.status());
+  Context of_target = context;
+  if (auto failure = ChooseCell(settings.target.cell, of_target)) return failure;
+  const AclReader acls(*target, settings.target.cell, of_target.principal);
+  for (const Entry& list : target->List(acls.NameOf("/acl")).value_or(std::vector<Entry>())) {
+    const absl::StatusOr<File> next =
+        source->Read(FormatGlobalName(settings.source.cell, PathBelow(settings.source.path, list.name)));
+    const std::optional<std::string> contents = next.ok() ? std::optional(next->contents) : std::nullopt;
+    if (auto failure = RefuseLockOutByContents(acls, "/acl/" + list.name, contents)) return failure;
+  }
+  return std::nullopt;
+}
+
 int RunMirror(const Context& context, MirrorArgs args, mirror::Settings settings, DaemonOptions options) {
   args.once = args.once || args.dry_run;
   if (args.once) options.metrics.clear();  // the service of the same configuration file may have that port
@@ -181,6 +201,8 @@ int RunMirror(const Context& context, MirrorArgs args, mirror::Settings settings
     const absl::Status status = OpenSession(first_try, name->cell).status();
     if (!status.ok() && (args.once || !absl::IsDeadlineExceeded(status))) return Finish(context, status);
   }
+  if (auto failure = args.adopt && !args.force ? FindMirrorsLockOut(context, settings) : std::nullopt)
+    return Report(context, *failure);
   settings.adopt = args.adopt;
   settings.rescan = absl::Nanoseconds(args.rescan);
   Daemon daemon(context, "mirror", options);
@@ -211,13 +233,14 @@ void AddMirrorVerb(CLI::App& app, Context& context) {
   verb->add_flag("--dry-run", args->dry_run, "Print what --once would write and remove, and change nothing")->configurable(false);
   verb->add_flag("--adopt", args->adopt, "Take over TARGET regardless of its contents, and remove nodes that are not in SOURCE")
       ->configurable(false);  // a service would adopt again at each restart
+  verb->add_flag("--force", args->force, "With --adopt: replace the ACL files even if that locks you out")->configurable(false);
   AddDuration(*verb, "--rescan", &args->rescan, "Time between comparisons of the whole trees");
   verb->footer(
       "--cells locates the two cells. TARGET.mirror records the source and when the copy was last up to date; its lock\n"
       "elects one of several mirrors. Nodes whose read ACL differs from that of SOURCE are skipped. If the source cannot\n"
       "be read, the copy is unchanged.\n\n"
-      "Prints 'equal: ...' whenever it has caught up. Exit 78 for trees that overlap and for a foreign target.\n"
-      "SIGINT and SIGTERM stop the mirror.");
+      "Prints 'equal: ...' whenever it has caught up. Exit 78 for trees that overlap, a foreign target, and a target that\n"
+      "everyone may read while the source is restricted. SIGINT and SIGTERM stop the mirror.");
 }
 
 }  // namespace bramah::cli

@@ -40,7 +40,8 @@ Image Prepare(const SpawnOptions& options) {
   Image image;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string text = *entry;
-    if (!options.environment.contains(text.substr(0, text.find('=')))) image.environment.push_back(text);
+    const std::string name = text.substr(0, text.find('='));
+    if (!options.environment.contains(name) && !options.unset.contains(name)) image.environment.push_back(text);
   }
   for (const auto& [name, value] : options.environment) image.environment.push_back(name + "=" + value);
   for (std::string& entry : image.environment) image.envp.push_back(entry.data());

@@ -26,6 +26,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,7 @@ struct SpawnOptions {
   std::vector<std::string> argv;                   // argv[0] is looked up in PATH
   std::map<std::string, std::string> environment;  // added to the own one
   bool own_group = false;                          // signals of the terminal reach only the parent, which passes them on
+  std::set<std::string> unset = {};                // variables of the own environment that it does not get
 };
 
 // One child. Not copyable; it does not kill the child when destroyed.

@@ -15,6 +15,7 @@
 #include "core/api/files.h"
 #include "core/storage/format.h"
 #include "net_real/base/input.h"
+#include "net_real/disk/directory.h"
 
 namespace bramah::cli {
 namespace {
@@ -36,17 +37,30 @@ std::vector<std::filesystem::path> EntriesOf(const std::filesystem::path& direct
 
 bool IsReplicaFile(const std::filesystem::path& file) { return ParseFileName(file.filename().string()).has_value(); }
 
+// Returns "" if it cannot be read. The replica reports that itself.
+std::string ReadSmallFile(const std::string& directory, FileId id) {
+  constexpr size_t kBytesMax = 4 << 10;
+  const std::string file = directory + "/" + FileName(id);
+  std::error_code unreadable;
+  std::string bytes;
+  return std::filesystem::is_regular_file(file, unreadable) && !net_real::ReadInputFile(file, kBytesMax, &bytes) ? bytes : "";
+}
+
 }  // namespace
 
 std::optional<uint32_t> IdInDirectory(const std::string& path) {
-  constexpr size_t kIdentityBytesMax = 4 << 10;
-  const std::string file = path + "/" + FileName({FileKind::kIdentity, 0});
-  std::error_code unreadable;  // The replica reports that itself.
-  std::string bytes;
-  if (!std::filesystem::is_regular_file(file, unreadable) || net_real::ReadInputFile(file, kIdentityBytesMax, &bytes))
-    return std::nullopt;
-  const std::optional<Identity> identity = storage::ParseIdentity(bytes);
+  const std::optional<Identity> identity = storage::ParseIdentity(ReadSmallFile(path, {FileKind::kIdentity, 0}));
   return identity.has_value() ? std::optional(identity->member.value()) : std::nullopt;
+}
+
+// A restored replica has a snapshot before its first term.
+bool HasNeverServed(const std::string& path) {
+  return std::ranges::all_of(EntriesOf(path), [&path](const std::filesystem::path& file) {
+    const std::optional<FileId> id = ParseFileName(file.filename().string());
+    if (!id.has_value() || id->kind != FileKind::kVote) return !id.has_value() || id->kind != FileKind::kSnapshot;
+    const std::optional<storage::VoteRecord> vote = storage::ParseVoteSlot(ReadSmallFile(path, *id));
+    return vote.has_value() && !vote->hard.term;
+  });
 }
 
 std::optional<net_real::Failure> CheckRenamable(const std::string& path) {
@@ -94,6 +108,7 @@ void RemoveReplicaFiles(const std::string& path) {
   for (const std::filesystem::path& file : EntriesOf(path)) {
     if (IsReplicaFile(file)) std::filesystem::remove(file, ignored);
   }
+  std::filesystem::remove(std::filesystem::path(path) / net_real::kRequiresTls, ignored);
   std::filesystem::remove(path, ignored);
 }
 

@@ -14,6 +14,9 @@ namespace bramah::cli {
 // Returns the id of the replica that owns the directory, or nothing if it has no readable identity.
 std::optional<uint32_t> IdInDirectory(const std::string& path);
 
+// Returns whether the directory is missing or empty, or that of a replica which has never taken part in an election.
+bool HasNeverServed(const std::string& path);
+
 // Fails with exit 73 if SetAside could not rename the directory. `path` is canonical, and need not exist.
 std::optional<net_real::Failure> CheckRenamable(const std::string& path);
 

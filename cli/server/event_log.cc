@@ -24,6 +24,9 @@ std::string WhyRefused(const CoreEvent& event) {
   const std::string failed = "handshake with " + peer + " failed: ";
   switch (event.code) {
     case v1::MIXED_CELLS: return peer + " belongs to another cell and is ignored; correct --members there or here";
+    case v1::OTHER_SITE:
+      return peer + " belongs to a copy of this cell, or only one of the two has moved, and is ignored; if the cell has moved, " +
+             "give all replicas the same --members, and replace one that has missed an earlier move";
     case v1::OTHER_DIRECTORY:
       return failed +
              "one side is not using its recorded data directory, so it cannot vote or serve; start it on that directory, or if "
@@ -58,6 +61,8 @@ const char* ActionOf(v1::CommandKind kind) {
 
 std::string PrincipalOf(const CoreEvent& event) { return "principal '" + Escaped(std::string(event.text)) + "'"; }
 
+std::string PathOf(const CoreEvent& event) { return Escaped(std::string(event.path)); }
+
 std::string StandingOf(const CoreEvent& event) {
   // After a restart, a replica no longer knows which other one has claimed it.
   const std::string other = event.replica ? "replica " + std::to_string(event.replica.value()) : "another replica";
@@ -76,7 +81,7 @@ std::string StandingOf(const CoreEvent& event) {
              " would found a cell with different members or operators, so this replica will not found one; give all replicas the "
              "same --members and --operators";
     case v1::STANDING_AWAITS_FOUNDERS:
-      return "the directory is empty, and --found-with all prevents a new cell until " + other +
+      return "the directory is empty, and a new cell is founded only when " + other +
              " and all other members say that theirs are empty too; start them all";
     default: return "";
   }
@@ -114,6 +119,11 @@ std::string LineOf(const CoreEvent& event) {
       return PrincipalOf(event) + " requested " + ActionOf(event.command) +
              (event.code == v1::OK ? "" : ": " + Code_Name(event.code));
     case CoreEvent::kOperatorDenied: return PrincipalOf(event) + " is not an operator and was denied " + ActionOf(event.command);
+    case CoreEvent::kAclChanged:
+      return PrincipalOf(event) + (event.command == v1::SET_ACL ? " set the ACL names of " : " changed the ACL ") + PathOf(event);
+    case CoreEvent::kAccessDenied:
+      return PrincipalOf(event) + " was denied " + CommandKind_Name(event.command) +
+             (event.path.empty() ? "" : " of " + PathOf(event));
     case CoreEvent::kStandingChanged: return StandingOf(event);
     case CoreEvent::kZooKeeperDropped: return Escaped(std::string(event.text));
     case CoreEvent::kFileDamaged:
@@ -134,7 +144,9 @@ nlohmann::ordered_json JsonOf(const CoreEvent& event) {
   add("other_replica", event.replica.value());
   add("duration_ms", static_cast<uint64_t>(event.time / kMillisecond));
   if (event.session) json["session"] = absl::StrCat(absl::Hex(event.session.value(), absl::kZeroPad16));
-  if (event.kind == CoreEvent::kOperatorAction || event.kind == CoreEvent::kOperatorDenied) {
+  if (!event.path.empty()) json["path"] = event.path;
+  if (event.kind == CoreEvent::kOperatorAction || event.kind == CoreEvent::kOperatorDenied ||
+      event.kind == CoreEvent::kAclChanged || event.kind == CoreEvent::kAccessDenied) {
     json["principal"] = event.text;
     json["command"] = event.command == v1::NONE ? "BACKUP" : CommandKind_Name(event.command);
   }
@@ -149,15 +161,18 @@ void EventLog::Add(const CoreEvent& event) {
   if (any_left_out_) TellLeftOut(clock_());
   const std::string line = LineOf(event);
   if (line.empty()) return;
-  if (event.kind == CoreEvent::kOperatorAction) return write_(line, event);  // an audit trail has no gaps
+  // An audit trail has no gaps.
+  if (event.kind == CoreEvent::kOperatorAction || event.kind == CoreEvent::kAclChanged) return write_(line, event);
   const Time now = clock_();
   Second& second = seconds_[event.kind];
-  if (now >= second.begin + kSecond) second = {now, 0, 0, {}, {}};
+  if (now >= second.begin + kSecond) second = {now, 0, 0, {}, {}, {}};
   if (++second.lines <= kLinesMax) return write_(line, event);
   ++second.left_out;
   second.last = event;
   second.text = event.text;
   second.last.text = second.text;
+  second.path = event.path;
+  second.last.path = second.path;
   any_left_out_ = true;
 }
 

@@ -39,6 +39,7 @@ class EventLog {
     uint64_t left_out = 0;
     CoreEvent last;  // that was left out
     std::string text;  // that `last` refers to
+    std::string path;
   };
 
   // Of seconds that are over by `now`.

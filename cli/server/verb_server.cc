@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <csignal>
+#include <cstdlib>
 #include <filesystem>
 #include <map>
 #include <memory>
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "bramah/internal/version/version.h"
 #include "cli/base/wildcard.h"
 #include "cli/daemon/allocator.h"
@@ -29,11 +31,12 @@
 #include "cli/server/recent_events.h"
 #include "cli/server/rejoiner.h"
 #include "cli/server/verbs.h"
-#include "core/api/path.h"
+#include "core/api/principal.h"
 #include "net_real/base/clock.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/server.h"
 #include "ui/terminal/context.h"
+#include "ui/terminal/output_file.h"
 #include "ui/terminal/text.h"
 
 namespace bramah::cli {
@@ -53,10 +56,9 @@ void SetMembers(net_real::ServerOptions& options, const std::string& text) {
   }
 }
 
-// An ACL file separates names by white space.
 std::string Principal(const char* option, const std::string& name) {
-  if (!name.empty() && name.size() <= kComponentBytesMax && name.find_first_of(" \t\r\n,") == std::string::npos) return name;
-  throw CLI::ValidationError(option, "'" + OneLine(name) + "' is not a valid principal name");
+  if (IsPrincipalName(name)) return name;
+  throw CLI::ValidationError(option, "'" + OneLine(name) + "' is not a valid principal name: " + kPrincipalNameRule);
 }
 
 std::vector<std::string> Principals(const char* option, const std::string& text) {
@@ -92,6 +94,28 @@ DaemonLog LogOf(const net_real::ServerOptions& options, const DaemonOptions& out
   return DaemonLog(name, {{"cell", options.cell}, {"replica", options.id}}, outlook.format());
 }
 
+// Certificates would protect nothing, because any client could take a backup.
+std::optional<net_real::Failure> RefuseCellWithoutOperators(const net_real::ServerOptions& options) {
+  const bool may_found = !options.members.empty() && !options.never_found;
+  if (options.tls.empty() || !options.operators.empty() || !may_found || !HasNeverServed(options.directory)) return std::nullopt;
+  return net_real::Failure{net_real::kExitConfig, "no_operators",
+                           "a new cell with --tls needs operators, or every client could read all files from a backup",
+                           "pass the same --operators to every replica, or --never-found if the cell exists"};
+}
+
+// The memory may hold the last copy of the cell's state. The directory may be gone, or its parent may not be writable.
+net_real::Failure WithRescuedState(net_real::Failure failure, const net_real::RealServer& server, const std::string& directory) {
+  const std::string state = failure.code == "lost_files" ? server.BackupOfMemory() : "";
+  if (state.empty()) return failure;
+  const std::string name = "rescued-" + std::to_string(getpid()) + ".backup";
+  for (const std::string& file : {std::string(absl::StripSuffix(directory, "/")) + "." + name, directory + "/" + name}) {
+    if (WriteWholeFile(file, state).has_value()) continue;
+    failure.remedy += "; if most replicas have lost theirs, restore the cell from the state that is now in " + file;
+    break;
+  }
+  return failure;
+}
+
 // `join`: endpoints of the cell that the replica is to join; empty: it is a founder. `rejoiner`: null without --rejoin.
 std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const std::string& join, const DaemonOptions& outlook,
                                        Rejoiner* rejoiner) {
@@ -101,6 +125,7 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
       !std::filesystem::exists(std::filesystem::path(options.directory) / FileName({FileKind::kIdentity, 0}), unreadable);
   std::string wildcard_warning;
   if (auto failure = ResolveWildcards(is_new, options, wildcard_warning)) return failure;
+  if (auto failure = RefuseCellWithoutOperators(options)) return failure;
   DaemonLog log = LogOf(options, outlook);
   RecentEvents recent;
   EventLog events(net_real::Now, [&](const std::string& line, const CoreEvent& event) {
@@ -150,7 +175,8 @@ std::optional<net_real::Failure> Serve(net_real::ServerOptions options, const st
     log.Write("warning: no ACL restricts the principal " + OneLine(options.superuser) +
               "; restart without --superuser when done");
   }
-  if (auto failure = rejoiner != nullptr ? rejoiner->Run(server, log) : server.Run()) return failure;
+  if (auto failure = rejoiner != nullptr ? rejoiner->Run(server, log) : server.Run())
+    return WithRescuedState(*failure, server, options.directory);
   if (rejoiner == nullptr || !rejoiner->due()) log.Write("stopped");
   return std::nullopt;
 }
@@ -227,7 +253,7 @@ void AddServerVerb(CLI::App& app, Context& context) {
       ->type_name("HOST:PORT,...");
   verb->add_option_function<std::string>(
           "--operators", [options](const std::string& text) { options->operators = Principals("--operators", text); },
-          "Principals that may back up and reconfigure the cell; identical on each replica; used only for a new cell")
+          "Principals that may back up and reconfigure a new cell, which needs them with --tls; identical on each replica")
       ->type_name("PRINCIPAL,...");
   verb->add_option_function<std::string>(
           "--superuser", [options](const std::string& text) { options->superuser = Principal("--superuser", text); },
@@ -237,9 +263,9 @@ void AddServerVerb(CLI::App& app, Context& context) {
                  "Never bootstrap a cell, even on an empty directory; set it on every replica once the cell exists");
   verb->add_option_function<std::string>(
           "--found-with", [options](const std::string& whom) { options->found_with_all = whom == "all"; },
-          "Members that must be empty to bootstrap a cell; with 'all', one surviving directory prevents a second cell")
+          "Members that must run and be empty to bootstrap a cell; 'majority' lets lost disks cause a second cell")
       ->check(CLI::IsMember({"majority", "all"}))
-      ->default_str("majority");
+      ->default_str("all");
   verb->add_flag("--rejoin", options->rejoins,
                  "After losing its place in the cell, wait as a spare with a new id; --id only selects the endpoint")
       ->excludes("--join");
@@ -311,12 +337,18 @@ void AddServerVerb(CLI::App& app, Context& context) {
   verb->add_option("--partition-fd", *partition_fd, "Set by 'bramah cell up' to inject network partitions")
       ->type_name("N")
       ->configurable(false);
-  verb->callback([config, options, join, grace, outlook, partition_fd, &context] {
+  const CLI::Option* const tls = app.get_option("--tls");
+  verb->callback([config, options, join, grace, outlook, partition_fd, tls, &context] {
     if (config->serves() && options->members.empty() && join->empty()) throw CLI::RequiredError("--members or --join");
     options->certificate_grace = std::chrono::days(*grace);
     context.json |= outlook->format() == LogFormat::kJson;  // the line that says why it stopped, too
-    context.run = [config, options, join, outlook, partition_fd, &context] {
+    context.run = [config, options, join, outlook, partition_fd, tls, &context] {
       options->tls = context.tls_directory;
+      if (options->tls.empty() && (tls->count() > 0 || std::getenv("BRAMAH_TLS") != nullptr)) {
+        const std::string source = tls->count() > 0 ? "--tls" : "BRAMAH_TLS";
+        return Report(context, config->Located({net_real::kExitConfig, "bad_configuration", source + " is empty",
+                                                "name the certificate directory, or omit " + source + " to run without TLS"}));
+      }
       if (const auto code = config->Finish(net_real::ProblemsOfTimes(*options))) {
         if (const auto problem = *code == net_real::kExitOk ? ProblemOfPrinted(*options, *outlook) : std::nullopt)
           Warn(context, "a replica would not start: " + config->Located(*problem).cause, problem->remedy);

@@ -44,7 +44,7 @@ std::chrono::microseconds ChildrenCpuTime() {
 }  // namespace
 
 Background::Background(std::vector<std::string> argv, Environment environment, const std::string& input) {
-  for (const char* name : {"BRAMAH_CELL_DIR", "BRAMAH_ENDPOINTS", "BRAMAH_TIMEOUT", "BRAMAH_OUTPUT", "BRAMAH_TLS"}) {
+  for (const char* name : {"BRAMAH_CELL_DIR", "BRAMAH_ENDPOINTS", "BRAMAH_TIMEOUT", "BRAMAH_OUTPUT"}) {
     environment.try_emplace(name, "");
   }
   std::string pattern = (std::filesystem::temp_directory_path() / "bramah-test-XXXXXX").string();
@@ -54,6 +54,8 @@ Background::Background(std::vector<std::string> argv, Environment environment, c
   SpawnOptions spawn;
   spawn.argv = {"/bin/sh", "-c", "d=$0; exec \"$@\" < \"$d/in\" > \"$d/out\" 2> \"$d/err\"", directory_};
   spawn.argv.insert(spawn.argv.end(), argv.begin(), argv.end());
+  spawn.unset = {"BRAMAH_TLS"};  // A replica refuses an empty one.
+  if (environment["BRAMAH_TLS"].empty()) environment.erase("BRAMAH_TLS");
   spawn.environment = std::move(environment);
   process_.Start(spawn);
 }

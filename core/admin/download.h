@@ -10,9 +10,12 @@
 namespace bramah::admin {
 
 // Returns whether `server` is one of the members that a GET_MEMBERS has listed. Another cell may answer at a member's address,
-// such as a restore drill. A replica with an empty log names no incarnation, and a new cell has not recorded its disks yet.
+// such as a restore drill or a copy. A replica with an empty log names no incarnation, and a new cell has not recorded its disks
+// yet.
 inline bool IsListedMember(const v1::Configuration& cell, const v1::Hello& server) {
-  if (server.incarnation() != 0 && server.incarnation() != cell.incarnation()) return false;
+  const bool is_same =
+      server.incarnation() == cell.incarnation() && server.origin() == cell.origin() && server.site() == cell.site();
+  if (server.incarnation() != 0 && !is_same) return false;
   return std::ranges::any_of(cell.members(), [&server](const v1::Member& member) {
     const bool named = member.disk_high() != 0 || member.disk_low() != 0;
     const bool same_disk = member.disk_high() == server.disk_high() && member.disk_low() == server.disk_low();

@@ -18,8 +18,7 @@ bool ShowsWhole(const v1::Configuration& members, const v1::MemberChange& change
   const v1::Member* const joining = MemberWithId(members, change.joins().id());
   const v1::Member* const moving = MemberWithId(members, change.moves().id());
   const bool joined = !change.has_joins() || (joining != nullptr && joining->seat() == v1::SEAT_VOTER);
-  const bool is_recorded = moving != nullptr && moving->recorded_endpoint().empty();
-  const bool moved = !change.has_moves() || (is_recorded && moving->endpoint() == change.moves().endpoint());
+  const bool moved = !change.has_moves() || (moving != nullptr && moving->endpoint() == change.moves().endpoint());
   return joined && moved && MemberWithId(members, change.leaves()) == nullptr;
 }
 

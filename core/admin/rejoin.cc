@@ -17,7 +17,10 @@ uint32_t LatestId(const v1::Configuration& cell) {
 
 // A log is never given up on the word of another cell. That of a learner may be too short to name its cell.
 bool MayJudgeLog(const v1::StatusReply& own, const v1::StatusReply& master) {
-  if (own.configuration().incarnation() != master.configuration().incarnation()) return false;
+  const v1::Configuration& ours = own.configuration();
+  const v1::Configuration& theirs = master.configuration();
+  if (ours.incarnation() != theirs.incarnation() || ours.origin() != theirs.origin() || ours.site() != theirs.site())
+    return false;
   return own.cell_id() == 0 ? own.standing() == v1::STANDING_JOINING : own.cell_id() == master.cell_id();
 }
 
@@ -62,6 +65,7 @@ bool IsOfDirectory(HaltReason why) {
     case HaltReason::kForeignDirectory:
     case HaltReason::kDiskFailure:
     case HaltReason::kDivergedState:
+    case HaltReason::kOriginalRuns:
     case HaltReason::kMisconfigured: break;
   }
   return false;

@@ -13,7 +13,7 @@ Touch DependsOn(const v1::Command& command, const v1::Outcome& outcome) {
   const uint64_t id = CacheId(Position(outcome.instance()));
   const uint32_t children = outcome.directory() ? v1::CACHE_CHILDREN : 0;
   const uint32_t stat = v1::CACHE_STAT | v1::CACHE_LOCK_STATE | children;
-  const uint32_t acl_names = by_path ? v1::CACHE_STAT : 0;
+  const uint32_t acl_names = v1::CACHE_STAT;
   switch (ActOf(command.kind())) {
     // Whoever closes a handle on an ephemeral node must say so, thus has no use for the answer [C-48].
     case v1::OPEN:

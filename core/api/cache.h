@@ -34,7 +34,7 @@ inline uint64_t HoldId(SessionId session, HandleId handle) { return FoldHash(ses
 
 // What an answer of the cell depends on; no classes: it must not be kept. Failures are not kept, but that there is no node is.
 Touch DependsOn(const v1::Command& command, const v1::Outcome& outcome);
-// The ACL file on which a read by path depends as well; no classes: there is none [D-84].
+// The ACL file on which a read depends as well; no classes: there is none [D-84].
 Touch AclFileOf(const v1::Outcome& outcome);
 
 // Whether an OPEN may make a node.

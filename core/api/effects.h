@@ -38,6 +38,7 @@ enum class HaltReason : uint8_t {
   kMisconfigured,      // the configuration of this replica contradicts the log's
   kLostPromise,        // the machine went down before everything was synced that had been confirmed
   kStaleDirectory,     // the directory is an older copy: it lacks what this replica has acknowledged [D-78]
+  kOriginalRuns,       // the directory is a copy, and the replica that it was copied from runs at its address [D-82]
 };
 
 class Effects {

@@ -118,6 +118,10 @@ std::string_view EventName(CoreEvent::Kind kind) {
       return "FileDamaged";
     case CoreEvent::kMembersDiffer:
       return "MembersDiffer";
+    case CoreEvent::kAclChanged:
+      return "AclChanged";
+    case CoreEvent::kAccessDenied:
+      return "AccessDenied";
   }
   return "unknown";
 }

@@ -49,7 +49,7 @@ struct CoreEvent {
     kEventsLost,         // session: the same, because there were too many
     kContentsModified,   // session, handle, content_generation
     kChildrenChanged,    // session, handle, generation = position of the change
-    kHandleInvalid,      // session, handle: its node is gone
+    kHandleInvalid,      // session, handle: its node is gone; with code PERMISSION_DENIED: only its events have ended
     kLockAcquired,       // session, handle, generation: by somebody else
     kLockRequested,      // session, handle: by somebody else, while the handle holds
     // ---- both
@@ -80,8 +80,10 @@ struct CoreEvent {
     kProxyHit,           // session, instance: a read by path was answered from its cache
     // ---- server
     kFileDamaged,        // text = its name: a read has found damage there, and a new snapshot will replace the file [ST-21]
+    kAclChanged,         // text = principal, session, path, command: SET_ACL of a node, or SET_CONTENTS of an ACL file
+    kAccessDenied,       // text = principal, session, command, path (empty: a batch)
   };
-  static constexpr Kind kLast = kFileDamaged;
+  static constexpr Kind kLast = kAccessDenied;
   Kind kind = kRecovered;
   bool effect = false;  // kApplied: this entry changed the state (false: answered from the exactly-once table, or refused)
   v1::CommandKind command = v1::NONE;
@@ -99,7 +101,8 @@ struct CoreEvent {
   Position generation;
   uint64_t content_generation = 0;
   Time time = 0;
-  std::string_view text;  // owned by the Effects of the step
+  std::string_view text;  // owned by the Effects of the step, as the next
+  std::string_view path;
 };
 
 // "BecameLeader"

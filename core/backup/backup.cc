@@ -90,20 +90,18 @@ std::optional<Problem> Read(std::string_view bytes, Backup& backup) {
   return std::nullopt;
 }
 
-std::optional<uint32_t> IncarnationOf(std::string_view head, std::string_view cell) {
-  const std::optional<storage::SnapshotParts> parts = storage::SplitSnapshotFile(head);
-  if (!parts.has_value() || parts->owner.cell != Hash64(cell)) return std::nullopt;
-  v1::Configuration configuration;
-  if (!configuration.ParseFromString(parts->meta.configuration)) return std::nullopt;
-  return configuration.incarnation();
-}
-
 std::string HeaderOf(const v1::SnapshotChunk& part, std::string_view cell, ReplicaId from) {
   storage::Owner owner;
   owner.cell = Hash64(cell);
   owner.member = from;
   const raft::SnapshotMeta meta{LogIndex(part.last_index()), Term(part.last_term()), part.cluster_time(), part.configuration()};
   return std::string(storage::EncodeSnapshotHeader(owner, meta, part.total(), part.checksum()).view());
+}
+
+void MarkAsOfTls(std::string& configuration) {
+  v1::Configuration mark;
+  mark.set_requires_tls(true);
+  mark.AppendToString(&configuration);
 }
 
 std::string Write(const Backup& backup) {
@@ -191,11 +189,18 @@ ReplicaId NextMember(const Backup& backup) { return ReplicaId(raft::LatestMember
 
 uint32_t NextIncarnation(const Backup& backup) { return backup.configuration.incarnation() + 1; }
 
-Founder NextFounder(const Backup& backup, absl::Span<const uint32_t> known) {
+// A cell applies less than one entry in a microsecond, so its positions stay behind the clock if they have begun there. Above a
+// start that is ahead of the clock, the clock still orders the restores from that start.
+std::optional<Founder> NextFounder(const Backup& backup, uint64_t clock_us, uint32_t least_incarnation) {
   Founder founder;
   founder.id = NextMember(backup);
-  founder.incarnation = NextIncarnation(backup);
-  for (const uint32_t incarnation : known) founder.incarnation = std::max(founder.incarnation, incarnation + 1);
+  founder.incarnation = std::max(NextIncarnation(backup), least_incarnation);
+  const uint64_t last = backup.cell.PositionOf(backup.meta.index).value();
+  const uint64_t high_bits = std::max<uint64_t>(least_incarnation, last < clock_us ? 0 : (last >> cell::kIndexBits) + 1);
+  const bool is_ahead = high_bits > clock_us >> cell::kIndexBits;
+  const bool fits = std::max<uint64_t>(founder.incarnation, high_bits + (clock_us >> cell::kIndexBits)) < cell::kIncarnationMax;
+  if (!fits) return std::nullopt;
+  founder.origin = (is_ahead ? high_bits << cell::kIndexBits : 0) + clock_us;
   // The old cell may have lengthened its leases after the backup, and the clocks of the two cells may err in opposite directions.
   const Duration lease = std::max<Duration>(kLeaseLongest, LongestLeaseIn(backup));
   founder.wait = lease + lease / kMillion * 3 * backup.configuration.rho_ppm();
@@ -207,10 +212,13 @@ std::vector<FileOp> Restore(Backup backup, const Founder& founder, uint64_t seed
   raft::Snapshot snapshot;
   snapshot.meta = backup.meta;
   const Duration opens_after = founder.wait == 0 ? 0 : founder.wait + snapshot.meta.cluster_time - backup.cell.time();
-  snapshot.meta.index = backup.cell.BeginAnew(founder.incarnation, backup.meta.index, probes, opens_after);
+  snapshot.meta.index = backup.cell.BeginAnew(founder.origin, backup.meta.index, probes, opens_after);
   v1::Configuration configuration = backup.configuration;
   configuration.set_latest_member(founder.id.value());
   configuration.set_incarnation(founder.incarnation);
+  configuration.set_origin(founder.origin);
+  configuration.clear_site();
+  configuration.clear_requires_tls();
   configuration.set_opens_at_ns(founder.wait == 0 ? 0 : snapshot.meta.cluster_time + founder.wait);
   configuration.clear_members();
   v1::Member& member = *configuration.add_members();

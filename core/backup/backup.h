@@ -12,7 +12,6 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/types/span.h"
 #include "core/api/files.h"
 #include "core/base/problem.h"
 #include "core/cell/cell.h"
@@ -33,9 +32,6 @@ struct Backup {
 // Parses `bytes` into `backup`. The cause of a problem is worded to follow the file's name.
 std::optional<Problem> Read(std::string_view bytes, Backup& backup);
 
-// The incarnation of the backup that begins with `head`, which 64 KiB always suffice for; none if it is no backup of `cell`.
-std::optional<uint32_t> IncarnationOf(std::string_view head, std::string_view cell);
-
 // The bytes of a backup file.
 std::string Write(const Backup& backup);
 // Those in front of the state that a replica gives out in parts like this one. `cell`: the name of its cell.
@@ -50,18 +46,23 @@ std::optional<Problem> OfReplica(const storage::Inspection& found, Backup& backu
 Backup OfZnodes(zk::Store znodes, Position zxid, const std::string& cell, const std::string& operators,
                 v1::Configuration settings);
 
+// Sets `requires_tls` in the encoded configuration of a backup.
+void MarkAsOfTls(std::string& configuration);
+
 // The only replica of a new cell.
 struct Founder {
   std::string cell;          // name
   ReplicaId id;              // greater than any that the old cell had
   std::string endpoint;
-  uint32_t incarnation = 0;  // greater than any that the old cell had
+  uint32_t incarnation = 0;  // greater than the backup's
+  uint64_t origin = 0;       // greater than any position or generation of the old cell, and of earlier restores
   // For so long nobody is served: leases of the old cell may last. A cell is restored when the old one is stopped.
   Duration wait = 0;
 };
-// The founder with the smallest id that exceeds the backup's, the smallest incarnation that exceeds the backup's and all `known`
-// ones, and a wait that outlasts every lease of the old cell [D-80]. Name and endpoint are left to the caller.
-Founder NextFounder(const Backup& backup, absl::Span<const uint32_t> known);
+// The founder with the smallest id and incarnation that exceed the backup's, and a wait that outlasts every lease of the old
+// cell. Its origin is the wall clock, in microseconds since 1970, unless the backup or `least_incarnation` << 48 is ahead of that
+// [D-80]. Name and endpoint are left to the caller. Returns nothing if the numbers have run out.
+std::optional<Founder> NextFounder(const Backup& backup, uint64_t clock_us, uint32_t least_incarnation = 0);
 // The smallest that are allowed, as far as the backup tells.
 ReplicaId NextMember(const Backup& backup);
 uint32_t NextIncarnation(const Backup& backup);

@@ -17,6 +17,8 @@ using cell::kFile;
 constexpr Time kSavedAt = 5 * kSecond;
 
 // A cell with a few nodes, a session, and a lock that somebody holds.
+constexpr uint64_t kClockUs = 1'800'000'000'000'000;  // in 2027
+
 class BackupTest : public testing::Test {
  protected:
   BackupTest() {
@@ -93,7 +95,7 @@ TEST_F(BackupTest, EveryDamagedByteAndEveryCutIsFound) {
 
 // [C-70]
 TEST_F(BackupTest, ARestoredCellHasTheNodesAndNothingOfThoseWhoUsedTheOldOne) {
-  const Founder founder{"new", ReplicaId(4), "h:1", cell::kTestIncarnation + 1, 60 * kSecond};
+  const Founder founder{"new", ReplicaId(4), "h:1", cell::kTestIncarnation + 1, kClockUs, 60 * kSecond};
   const storage::Inspection found = Directory(Restore(Saved(), founder, 7));
   ASSERT_TRUE(found.refusals.empty()) << found.refusals.front().problem.Line();
   EXPECT_EQ(found.identity->cell, "new");
@@ -137,7 +139,8 @@ TEST_F(BackupTest, NoEntryBehindAGapIsApplied) {
   const Backup saved = Saved();
   for (const bool has_snapshot : {false, true}) {
     for (const uint64_t missing : {0, 1}) {
-      storage::Inspection found = Directory(Restore(saved, {"new", ReplicaId(4), "h:1", cell::kTestIncarnation + 1, 0}, 7));
+      storage::Inspection found =
+          Directory(Restore(saved, {"new", ReplicaId(4), "h:1", cell::kTestIncarnation + 1, kClockUs}, 7));
       const LogIndex base = has_snapshot ? found.snapshot.value_or(raft::Snapshot()).meta.index : LogIndex();
       if (!has_snapshot) found.snapshot.reset();
       found.first = base.Next() + missing;
@@ -174,14 +177,30 @@ TEST_F(BackupTest, DifferencesAreNamedByPath) {
   EXPECT_EQ(differences[2].kind, Difference::kOnlyInFirst);
 }
 
-TEST_F(BackupTest, TheNextFounderExceedsEveryKnownIncarnationAndOutlastsEveryLease) {
+Founder FounderAt(const Backup& backup, uint64_t clock_us, uint32_t least_incarnation = 0) {
+  return NextFounder(backup, clock_us, least_incarnation).value_or(Founder());
+}
+
+TEST_F(BackupTest, ALaterRestoreStartsAboveAnEarlierOneAndAboveTheBackup) {
+  const Backup backup = Saved();
+  EXPECT_EQ(FounderAt(backup, kClockUs).origin, kClockUs);
+  for (const uint64_t clock_us : {kClockUs, uint64_t{1'000}}) {
+    for (const uint32_t least : {0, 41}) {
+      const Founder first = FounderAt(backup, clock_us, least);
+      EXPECT_EQ(first.incarnation, std::max(least, cell::kTestIncarnation + 1));
+      EXPECT_GT(first.origin, std::max(cell::At(cell_.index()), uint64_t{least} << cell::kIndexBits));
+      EXPECT_EQ(FounderAt(backup, clock_us + 1'000, least).origin, first.origin + 1'000);
+    }
+  }
+  EXPECT_FALSE(NextFounder(backup, kClockUs, cell::kIncarnationMax).has_value());
+}
+
+TEST_F(BackupTest, TheNextFounderOutlastsEveryLease) {
   Backup backup = Saved();
-  EXPECT_EQ(NextFounder(backup, {}).incarnation, cell::kTestIncarnation + 1);
-  EXPECT_EQ(NextFounder(backup, {1, 40, 2}).incarnation, 41);
-  EXPECT_EQ(NextFounder(backup, {}).wait, 60 * kSecond);
+  EXPECT_EQ(FounderAt(backup, kClockUs).wait, 60 * kSecond);
   backup.configuration.set_lease_ns(100 * kSecond);
   backup.configuration.set_rho_ppm(10'000);
-  EXPECT_EQ(NextFounder(backup, {}).wait, 103 * kSecond);
+  EXPECT_EQ(FounderAt(backup, kClockUs).wait, 103 * kSecond);
 }
 
 TEST_F(BackupTest, TheNextFounderOutlastsEveryZooKeeperSession) {
@@ -190,14 +209,14 @@ TEST_F(BackupTest, TheNextFounderOutlastsEveryZooKeeperSession) {
   const std::string open = zk::Encoded({.kind = zk::Transaction::kOpen, .password = "0123456789abcdef", .timeout_ms = 90'000});
   znodes.Apply(Position(1), SessionId(), open, {.sessions = 1}, result);
   ASSERT_EQ(result.error, zk::Error::kOk);
-  EXPECT_EQ(NextFounder(OfZnodes(std::move(znodes), Position(1), "c", "", {}), {}).wait, 90 * kSecond);
+  EXPECT_EQ(FounderAt(OfZnodes(std::move(znodes), Position(1), "c", "", {}), kClockUs).wait, 90 * kSecond);
 }
 
 TEST_F(BackupTest, LockDelaysBeginWhenTheRestoredCellOpens) {
   cell_.Advance(kSavedAt);
   cell_.Apply(cell::Delayed(cell::OpenPath(session_, 4, 3, "/delayed", kFile), 10 * kSecond));
   cell_.Apply(cell::AcquireOf(session_, 5, 3, v1::EXCLUSIVE));
-  const Founder founder{"new", ReplicaId(4), "h:1", cell::kTestIncarnation + 1, 60 * kSecond};
+  const Founder founder{"new", ReplicaId(4), "h:1", cell::kTestIncarnation + 1, kClockUs, 60 * kSecond};
   Backup restored;
   ASSERT_EQ(OfReplica(Directory(Restore(Saved(), founder, 7)), restored), std::nullopt);
   EXPECT_EQ(restored.cell.next_delay_end(), restored.configuration.opens_at_ns() + 10 * kSecond);

@@ -75,7 +75,7 @@
   X(kStaleStopped, "a replica stopped on evidence that its directory is an older copy") \
   X(kRemovalLearned, "a replica learned from evidence that it was removed") \
   X(kFeaturesRequired, "a cell required features of a member that it had never heard") \
-  X(kFallbackDialled, "a member was dialled at its given endpoint instead of its recorded one") \
+  X(kSiteRecorded, "the first leader of a moved or copied cell recorded its endpoints") \
   X(kWindowFull, "a leader held back data because a link was full") \
   X(kChunkResent, "a leader sent a part of a snapshot again") \
   X(kClientRejected, "admission control rejected a client") \
@@ -109,6 +109,8 @@
   X(kEntriesFromDisk, "a leader sent entries that it had read from its disk") \
   X(kSnapshotFromDisk, "a snapshot was read from disk for a follower or a backup") \
   X(kKeepAliveQueued, "a proxy told a client that its KeepAlive waits in a queue") \
+  X(kWaitDenied, "a wait for a lock ended because its principal had lost the right to write") \
+  X(kSubscriptionDenied, "a subscription ended because its principal had lost the right to read") \
   /* The end of the list. */
 
 namespace bramah {

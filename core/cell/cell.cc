@@ -9,11 +9,6 @@
 #include "core/cell/command_check.h"
 
 namespace bramah::cell {
-namespace {
-
-constexpr int kIndexBits = 48;
-
-}  // namespace
 
 void Applied::Clear() {
   outcome.Clear();
@@ -22,18 +17,15 @@ void Applied::Clear() {
   decisions.clear();
   notices.clear();
   told_directories.clear();
+  acl_changes.clear();
   touches.clear();
   ended = SessionId();
   zookeeper.Clear();
 }
 
 Cell::Cell(const Limits* limits, uint32_t incarnation)
-    : limits_(limits), incarnation_(incarnation), last_(PositionOf(LogIndex(0))), tree_(last_) {
+    : limits_(limits), base_(uint64_t{incarnation} << kIndexBits), last_(base_), tree_(last_) {
   BRAMAH_CHECK(incarnation <= kIncarnationMax);
-}
-
-Position Cell::PositionOf(LogIndex index) const {
-  return Position(static_cast<uint64_t>(incarnation_) << kIndexBits | index.value());
 }
 
 void Cell::Apply(LogIndex index, Time time, const v1::Command& command, Applied& applied, Probes& probes) {
@@ -80,6 +72,7 @@ void Cell::Apply(LogIndex index, Time time, const v1::Command& command, Applied&
       ApplyOfSession(entry);
   }
   if (command.kind() == v1::BATCH) reserved_ = 0;
+  EnforceRights(entry);
 }
 
 // A secret that never leaves the cell must be made in it: the first leader's is kept by all, those of later ones go by [D-01].
@@ -203,12 +196,13 @@ uint64_t Cell::DigestSlow() const {
 }
 
 uint64_t Cell::Digest(uint64_t tables) const {
-  uint64_t hash = FoldHash(tables, incarnation_);
+  uint64_t hash = FoldHash(tables, base_ >> kIndexBits);
   for (const uint64_t word : {secrets_.oldest().low, secrets_.oldest().high, Hash64(name_), last_.value(), static_cast<uint64_t>(time_),
                               static_cast<uint64_t>(lease_max_), uint64_t{reserved_}}) {
     hash = FoldHash(hash, word);
   }
   if (features_ != 0) hash = FoldHash(hash, features_);  // releases that know of none compare with those that do
+  if (generation_floor_ != 0) hash = FoldHash(hash, generation_floor_);
   return secrets_.Digest(hash);
 }
 

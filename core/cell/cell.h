@@ -45,7 +45,7 @@ struct Limits {
 
 // A queued Acquire that was decided by somebody else's command.
 struct Decision {
-  enum Kind : uint8_t { kGranted, kHandleInvalid };
+  enum Kind : uint8_t { kGranted, kHandleInvalid, kDenied };
   Kind kind = kGranted;
   SessionId session;
   HandleId handle;
@@ -60,6 +60,13 @@ struct Notice {
   SessionId session;
   HandleId handle;
   uint64_t generation = 0;  // as in v1::ItemKind
+  Position instance{};      // of the handle's node
+};
+
+// A change of who may do what.
+struct AclChange {
+  std::string path;
+  bool of_list = false;  // an ACL file was created, written or removed; false: the ACL names of the node were set
 };
 
 struct Applied {
@@ -70,6 +77,7 @@ struct Applied {
   std::vector<Decision> decisions;
   std::vector<Notice> notices;  // of what this command did, in the order in which it did it
   absl::btree_set<Position> told_directories;  // whose subscribers have a notice of EVENT_CHILDREN
+  std::vector<AclChange> acl_changes;
   SessionId ended;         // the session that this command ended
   Touches touches;         // what it may have changed that clients keep, if it had an effect
   zk::Result zookeeper;    // of a ZOOKEEPER command, in place of `outcome`
@@ -79,8 +87,10 @@ struct Applied {
 // How many entries a Batch takes, with those before it that reserve their positions for the nodes it creates.
 uint32_t PositionsOf(const v1::Command& batch);
 
-// Largest incarnation number of a cell: positions keep 16 bits for it.
+// Largest incarnation number of a cell: epochs keep 16 bits for it.
 inline constexpr uint32_t kIncarnationMax = 0xffff;
+// The positions of a cell that was founded begin at its incarnation, shifted by so many bits.
+inline constexpr int kIndexBits = 48;
 
 class Cell {
  public:
@@ -120,6 +130,8 @@ class Cell {
   // Who holds locks of nodes that the command may take away - by deleting them, or by ending the session that owns them - and does
   // not know it by itself, with the ids of these holds.
   std::vector<std::pair<SessionId, uint64_t>> HoldersToTell(const v1::Command& command) const;
+  // The path of the node that a command names, directly or by its handle; empty if there is none. Valid until the next Apply.
+  std::string_view PathOf(const v1::Command& command) const;
   // Whether the principal may change the root's ACL [D-75].
   bool IsOperator(const std::string& principal) const;
   // Whether every principal is an operator, or can make itself one by writing the list of operators.
@@ -156,7 +168,10 @@ class Cell {
   Time time() const { return time_; }
   // Position of the latest entry applied. A snapshot whose last() lies beyond the index it is said to stand for is a wrong one.
   Position last() const { return last_; }
-  Position PositionOf(LogIndex index) const;  // what entry `index` gives to what it makes
+  // What entry `index` gives to what it makes.
+  Position PositionOf(LogIndex index) const { return Position(base_ + index.value()); }
+  // New nodes begin above this content and ACL generation [D-45].
+  uint64_t generation_floor() const { return generation_floor_; }
   // Bits of v1::Feature that every member was once seen to know.
   uint64_t features() const { return features_; }
   // What the last SET_LEASE_MAX said; 0: there was none.
@@ -179,8 +194,8 @@ class Cell {
   // Makes of the state after entry `index` that of a new cell, with the same nodes: nobody has a session, a handle or a lock there, and
   // there is no secret and no name yet. Returns the index of the entry that it is the state after, no less than `index` [D-05].
   // The new cell opens after `wait`, and lock-delays run from then.
-  // REQUIRES: `incarnation` is greater than the present one.
-  LogIndex BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes, Duration wait = 0);
+  // Positions and generations continue from `origin` [D-80]. REQUIRES: origin > PositionOf(index).
+  LogIndex BeginAnew(uint64_t origin, LogIndex index, Probes& probes, Duration wait = 0);
   // Gives the cell imported znodes. REQUIRES: it has FEATURE_ZOOKEEPER, and none of their zxids is beyond last().
   void Import(zk::Store znodes) { zookeeper_ = Box<zk::Store>(std::move(znodes)); }
 
@@ -257,8 +272,9 @@ class Cell {
   // Whether the proposer has made uncachable all that the command would touch; if not it is refused.
   bool Covered(Entry& entry) const;
   static bool Covers(const v1::Command& command, const Touches& touches);
-  void TouchedOnHandle(const v1::Command& command, const session::Handle& handle, const lock::Node& node, Time time,
-                       Touches& touches) const;
+  void TouchedOnHandle(const v1::Command& command, const session::Session& session, const session::Handle& handle,
+                       const lock::Node& node, Time time, Touches& touches) const;
+  void TouchedByWrite(const v1::Command& write, const lock::Node& node, Touches& touches) const;
   void TouchedByBatch(const v1::Command& command, const session::Session& session, Time time, Touches& touches) const;
   // Part of a Batch, or a command that names a path, which would not be refused. To its client it is a change by a stranger.
   void TouchedByPart(const v1::Command& part, const session::Session& session, Time time, Touches& touches) const;
@@ -270,6 +286,10 @@ class Cell {
   void TouchedByAcquire(const v1::Command& command, const lock::Node& node, bool in_lock, Time time,
                         Touches& touches) const;
   void TouchedByRemoval(const lock::Node& node, Touches& touches) const;
+  // The node gets these contents, or with none is removed. If it is an ACL file, waits may end with that.
+  void TouchedByList(const lock::Node& node, std::string_view contents, Touches& touches) const;
+  // The nodes that are open without the right to read, or awaited without the right to write.
+  void TouchedByLostRights(Touches& touches) const;
   // `session` takes it, whoever holds its lock.
   void TouchedByTaking(const lock::Node& node, SessionId session, Touches& touches) const;
 
@@ -285,6 +305,8 @@ class Cell {
   void CloseSession(Entry& entry);
   void SetLeaseMax(Entry& entry);
   void SetFeatures(Entry& entry);
+  // Returns a number that no generation has exceeded in a node that is gone; 0 if the cell has never lost a node.
+  uint64_t BoundOfLostGenerations(Position now) const;
   void NewSecret(Entry& entry);
   // `lost`: the client may not know yet, and its locks are delayed [D-32].
   void EndSession(SessionId id, bool lost, Entry& entry);
@@ -295,13 +317,6 @@ class Cell {
   bool LeadsThrough(const v1::Command& open) const;
   // Creates the node that the command names. REQUIRES: that was judged.
   lock::Node& MakeNode(Entry& entry, const lock::Node& parent, std::string_view contents);
-  // What the handle may do with a node under `acl`; false if the command was refused because it asks for more.
-  bool Permit(Entry& entry, const lock::Acl& acl, session::Handle& handle) const;
-  // Whether the ACL of this name lists the principal [D-50].
-  bool Allows(const std::string& acl, const std::string& principal) const;
-  bool Allows(const std::string& acl, const session::Session& session) const;
-  // The file that lists the principals of the ACL; null if there is none, as for everyone and nobody.
-  const lock::Node* AclFile(const std::string& acl) const;
   bool Knows(v1::Feature feature) const { return (features_ & feature) != 0; }
   // What a lock records as the time of a grant or of a wait.
   Time LockTime() const { return Knows(v1::FEATURE_LOCKS) ? time_ : 0; }
@@ -311,15 +326,37 @@ class Cell {
   void Acquire(Entry& entry);
   void Release(Entry& entry);
 
-  // Whether the handle was opened for what the command does.
-  static bool MayDo(const session::Handle& handle, v1::CommandKind kind);
+  // ---- Rights (cell_rights.cc)
+  // What the handle may do with a node under `acl`; false if the command was refused because it asks for more.
+  bool Permit(Entry& entry, const lock::Acl& acl, session::Handle& handle) const;
+  // Whether the ACL of this name lists the principal [D-50].
+  bool Allows(const std::string& acl, const std::string& principal) const;
+  bool Allows(const std::string& acl, const session::Session& session) const;
+  // The same, for a right that was checked before. Without FEATURE_RIGHTS, that check still counts.
+  bool StillAllows(const std::string& acl, const session::Session& session) const;
+  // The file that lists the principals of the ACL; null if there is none, as for everyone and nobody.
+  const lock::Node* AclFile(const std::string& acl) const;
+  // OK, or why the handle may not do that with its node.
+  v1::Code JudgeRight(const session::Session& session, const session::Handle& handle, const lock::Node& node,
+                      v1::CommandKind kind) const;
+  // OK, or why a node at `path` may not have these contents.
+  v1::Code JudgeList(std::string_view path, std::string_view contents) const;
+  // The contents of the node have changed, or it was created or is about to go.
+  static void NoteIfList(const lock::Node& node, Entry& entry);
+  // The nodes whose lock has a waiter. O(locks + lock-delays).
+  std::vector<const lock::Node*> Contested() const;
+  // Ends the waits and events that the entry has left without their right. Call it last.
+  void EnforceRights(Entry& entry);
+  void DenyWaiters(std::vector<const lock::Node*> nodes, Entry& entry);
+  void DenySubscribers(Position instance, Entry& entry) const;
+
   // Changes that may be parts of a Batch. To judge one is to say why it would be refused in the present state, or OK, and in
   // `outcome` what such a refusal tells. One that would not be refused can be performed, and then cannot fail.
   v1::Code Judge(const session::Session& session, const v1::Command& change, v1::Outcome& outcome) const;
   // `parent`: the directory of the node to be.
   v1::Code JudgeCreation(const session::Session& session, const v1::Command& command, const lock::Node*& parent) const;
   v1::Code JudgeWrite(const Found& found, const v1::Command& change, v1::Outcome& outcome) const;
-  v1::Code JudgeAdd(const Found& found, const v1::Command& change, v1::Outcome& outcome) const;
+  v1::Code JudgeAdd(const Found& found, const session::Session& session, const v1::Command& change, v1::Outcome& outcome) const;
   v1::Code JudgeSetAcl(const Found& found, const session::Session& session, const v1::Command& change,
                        v1::Outcome& outcome) const;
   v1::Code JudgeDelete(const Found& found, const session::Session& session, const v1::Command& change,
@@ -409,13 +446,14 @@ class Cell {
   bool Derive();
 
   const Limits* limits_;
-  uint32_t incarnation_;
+  uint64_t base_;  // the position of entry 0
   Position last_;
   Time time_ = 0;  // cluster time of the entry at last_
   Secrets secrets_;   // for check digits; none before the first NewEpoch that brought one
   std::string name_;  // of the cell, with the first secret
   Duration lease_max_ = 0;
   uint64_t features_ = 0;
+  uint64_t generation_floor_ = 0;  // no removed node, and none of an earlier incarnation, had a greater generation
   uint32_t reserved_ = 0;  // entries before the next one that only reserve their positions
   lock::Tree tree_;
   lock::Delays delays_;

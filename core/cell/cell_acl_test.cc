@@ -129,8 +129,7 @@ TEST_F(CellAcl, SetAclNeedsTheRightWhenOpenedAndWhenDone) {
   EXPECT_EQ(cell.Do(SetAclOf(admin, ++seq, file, {"", "everyone", ""})), v1::PERMISSION_DENIED);
 }
 
-// [C-18]
-TEST_F(CellAcl, AHandleKeepsItsRights) {
+TEST_F(CellAcl, WithoutTheFeatureAHandleKeepsItsRights) {
   ASSERT_EQ(Open(bar, "/f", kWrite), v1::OK);
   const uint64_t open = handle;
   ASSERT_EQ(cell.Do(SetAclOf(admin, ++seq, file, {"nobody", "nobody", ""})), v1::OK);

@@ -103,7 +103,8 @@ v1::Code Cell::JudgeGuard(const session::Session& session, const v1::Command& gu
   v1::Outcome unused;
   const Found found = Find(session, guard, unused);
   if (found.code != v1::OK) return found.code == v1::STALE_HANDLE ? v1::GUARD_FAILED : found.code;
-  if ((guard.compare() || guard.equals()) && !found.handle->readable) return v1::PERMISSION_DENIED;
+  const bool reads = guard.compare() || guard.equals();
+  if (reads && JudgeRight(session, *found.handle, *found.node, v1::GET_CONTENTS) != v1::OK) return v1::PERMISSION_DENIED;
   if (guard.compare() && guard.generation() != found.node->content_generation) return v1::GUARD_FAILED;
   return is(!guard.equals() || guard.contents() == found.node->contents.view());
 }

@@ -10,7 +10,7 @@ void Cell::Tell(const lock::Node& node, v1::EventKind kind, uint64_t generation,
   if (subscribers == nullptr) return;
   for (const auto& [owner, events] : *subscribers) {
     if ((events & kind) == 0 || owner == entry.owner()) continue;
-    entry.applied.notices.push_back({kind, owner.session, owner.handle, generation});
+    entry.applied.notices.push_back({kind, owner.session, owner.handle, generation, node.instance});
   }
 }
 
@@ -29,7 +29,8 @@ void Cell::TellAcquired(const lock::Node& node, Entry& entry) const {
   if (subscribers == nullptr) return;
   for (const auto& [owner, events] : *subscribers) {
     if ((events & v1::EVENT_LOCK_ACQUIRED) == 0 || node.lock.HoldOf(owner) != nullptr) continue;
-    entry.applied.notices.push_back({v1::EVENT_LOCK_ACQUIRED, owner.session, owner.handle, node.lock.generation().value()});
+    entry.applied.notices.push_back(
+        {v1::EVENT_LOCK_ACQUIRED, owner.session, owner.handle, node.lock.generation().value(), node.instance});
   }
 }
 

@@ -9,7 +9,7 @@ namespace bramah::cell {
 void Cell::Acquire(Entry& entry) {
   const auto [handle, node] = TargetOf(entry);
   if (node == nullptr) return;
-  if (!MayDo(*handle, v1::ACQUIRE)) return entry.Refuse(v1::NOT_WRITABLE);
+  if (const v1::Code code = JudgeRight(*entry.session, *handle, *node, v1::ACQUIRE); code != v1::OK) return entry.Refuse(code);
   const v1::LockMode mode = entry.command.mode();
   // Who waited for a delay that has passed by now comes first.
   if (delays_.next() <= time_) Promote(*node, entry);
@@ -139,7 +139,7 @@ void Cell::Decide(const lock::Waiter& waiter, Decision::Kind kind, const lock::N
     result.lock_generation = hold.generation;
     result.permit = static_cast<uint16_t>(hold.permit);
   } else {
-    result.code = v1::STALE_HANDLE;
+    result.code = kind == Decision::kDenied ? v1::PERMISSION_DENIED : v1::STALE_HANDLE;
   }
   session->results.Revise(waiter.seq, result);
   sessions_.Refresh(*session);

@@ -90,7 +90,7 @@ Cell::Found Cell::Find(const session::Session& session, const v1::Command& comma
 Cell::Found Cell::FindAtPath(const session::Session& session, const v1::Command& command, v1::Outcome& outcome) const {
   static const session::Handle kForWriting = [] {
     session::Handle handle;
-    handle.writable = true;
+    handle.readable = handle.writable = true;
     return handle;
   }();
   Found found;
@@ -114,6 +114,14 @@ Cell::Found Cell::FindAtPath(const session::Session& session, const v1::Command&
 const lock::Node* Cell::NodeOf(const session::Session& session, const v1::Command& change) const {
   const bool named = change.kind() == v1::CREATE || Has(change.kind(), Trait::kAtPath);
   return named ? tree_.Resolve(change.path()) : tree_.Find(HandleOf(session, change)->instance);
+}
+
+std::string_view Cell::PathOf(const v1::Command& command) const {
+  if (!Has(command.kind(), Trait::kOnHandle)) return command.path();
+  const session::Session* const session = sessions_.Find(SessionId(command.session()));
+  const session::Handle* const handle = session == nullptr ? nullptr : session->Find(HandleId(command.handle()));
+  const lock::Node* const node = handle == nullptr ? nullptr : tree_.Find(handle->instance);
+  return node == nullptr ? std::string_view() : node->path.view();
 }
 
 Cell::Target Cell::TargetOf(Entry& entry) {
@@ -175,10 +183,10 @@ lock::Node& Cell::MakeNode(Entry& entry, const lock::Node& parent, std::string_v
   TellOfChildren(parent, entry);
   lock::Node& node = tree_.Create(entry.creates(), time_, parent.instance, BaseName(command.path()), KindOf(command),
                                   contents, Changed(parent.acl, command));
-  if (command.permits() > 1) {
-    node.lock = lock::LockState(command.permits());
-    tree_.Refresh(node);
-  }
+  node.content_generation = node.acl_generation = generation_floor_ + 1;
+  if (command.permits() > 1) node.lock = lock::LockState(command.permits());
+  if (generation_floor_ != 0 || command.permits() > 1) tree_.Refresh(node);
+  NoteIfList(node, entry);
   tree_.TouchChildren(parent.instance, entry.position);
   entry.applied.effect = true;
   return node;
@@ -193,6 +201,7 @@ v1::Code Cell::JudgeCreation(const session::Session& session, const v1::Command&
   if (!AreAclNames(command)) return v1::BAD_NAME;
   if (command.permits() > lock::kPermitsMax) return v1::TOO_MANY_PERMITS;
   if (!Allows(parent->acl->names.write, session)) return v1::PERMISSION_DENIED;
+  if (const v1::Code code = JudgeList(command.path(), command.contents()); code != v1::OK) return code;
   if (parent->children().size() >= limits_->children_max) return v1::TOO_MANY_CHILDREN;
   // The entry that ends the session has to name them all.
   const bool owned = (command.open_flags() & v1::OPEN_SESSION_OWNED) != 0;
@@ -216,38 +225,6 @@ size_t Cell::GrowthOf(const session::Session& session, const v1::Command& change
 
 bool Cell::HasRoom(size_t more) const { return more <= BytesLeft(); }
 
-// Looked at here and then no more: the handle keeps its rights, whatever becomes of the ACLs [Chubby §2.3, D-49].
-bool Cell::Permit(Entry& entry, const lock::Acl& acl, session::Handle& handle) const {
-  const session::Session& session = *entry.session;
-  const uint32_t flags = entry.command.open_flags();
-  handle.readable = Allows(acl.names.read, session);
-  handle.writable = (flags & v1::OPEN_WRITE) != 0;
-  handle.changes_acl = (flags & v1::OPEN_CHANGE_ACL) != 0;
-  // That somebody else wants the lock is told to its holder only, and says nothing of the node.
-  const bool told = (entry.command.events() & ~static_cast<uint32_t>(v1::EVENT_LOCK_REQUESTED)) != 0;
-  const bool reads = (!handle.writable && !handle.changes_acl) || told;
-  const bool permitted = (!reads || handle.readable) && (!handle.writable || Allows(acl.names.write, session)) &&
-                         (!handle.changes_acl || Allows(acl.names.change, session));
-  if (!permitted) entry.Refuse(v1::PERMISSION_DENIED);
-  SOMETIMES(entry.probes, kPermissionDenied, !permitted);
-  return permitted;
-}
-
-bool Cell::Allows(const std::string& acl, const session::Session& session) const {
-  return session.Is(session::Session::kSuperuser) || Allows(acl, session.principal());
-}
-
-bool Cell::Allows(const std::string& acl, const std::string& principal) const {
-  if (acl == lock::kEveryone) return true;
-  const lock::Node* const file = AclFile(acl);
-  return file != nullptr && lock::Lists(file->contents.view(), principal);
-}
-
-const lock::Node* Cell::AclFile(const std::string& acl) const {
-  if (acl == lock::kEveryone || acl == lock::kNobody) return nullptr;
-  return tree_.Resolve(PathBelow(lock::kAclDirectory, acl));
-}
-
 // Never fails. The calls it gives up are settled here and now, in replicated state: a copy of one that comes later, from whatever
 // stream or master, finds its seq answered and can neither open the handle again nor leave a lock behind [A-22, PR-06]. What a
 // poisoned handle sent under its lock may be on its way to others still, so that lock is `lost` [D-32].
@@ -265,22 +242,6 @@ void Cell::Close(Entry& entry, bool lost) {
   if (node != nullptr && LeaveLock(*node, entry.owner(), entry)) Promote(*node, entry);
   CloseHandle(session, id, entry);
   entry.applied.effect = true;
-}
-
-bool Cell::MayDo(const session::Handle& handle, v1::CommandKind kind) {
-  switch (RowOf(kind).right) {
-    case Right::kNone:
-    case Right::kOperate:  // the master checks these; they concern no handle
-    case Right::kOperateOnOthers:
-      return true;
-    case Right::kRead:
-      return handle.readable;
-    case Right::kWrite:
-      return handle.writable;
-    case Right::kChangeAcl:
-      return handle.changes_acl;
-  }
-  return false;
 }
 
 void Cell::Change(Entry& entry) {
@@ -302,12 +263,13 @@ v1::Code Cell::Judge(const session::Session& session, const v1::Command& change,
     if (ActOf(change.kind()) == v1::ADD && !SumOf(0, change)) return v1::OUT_OF_BOUNDS;
     return HasRoom(GrowthOf(session, change)) ? v1::OK : v1::CELL_FULL;
   }
-  if (!MayDo(*found.handle, change.kind())) return change.kind() == v1::SET_ACL ? v1::PERMISSION_DENIED : v1::NOT_WRITABLE;
+  const v1::Code right = at_path ? v1::OK : JudgeRight(session, *found.handle, *found.node, change.kind());
+  if (right != v1::OK) return right;
   switch (ActOf(change.kind())) {
     case v1::SET_CONTENTS:
       return JudgeWrite(found, change, outcome);
     case v1::ADD:
-      return JudgeAdd(found, change, outcome);
+      return JudgeAdd(found, session, change, outcome);
     case v1::SET_ACL:
       return JudgeSetAcl(found, session, change, outcome);
     default:
@@ -318,6 +280,7 @@ v1::Code Cell::Judge(const session::Session& session, const v1::Command& change,
 v1::Code Cell::JudgeWrite(const Found& found, const v1::Command& change, v1::Outcome& outcome) const {
   if (!found.node->HasContents()) return v1::IS_A_DIRECTORY;
   if (change.contents().size() > kContentBytesMax) return v1::TOO_LARGE;
+  if (const v1::Code code = JudgeList(found.node->path.view(), change.contents()); code != v1::OK) return code;
   if (change.compare() && change.generation() != found.node->content_generation) {
     outcome.set_content_generation(found.node->content_generation);
     return v1::GENERATION_MISMATCH;
@@ -325,8 +288,12 @@ v1::Code Cell::JudgeWrite(const Found& found, const v1::Command& change, v1::Out
   return HasRoom(Growth(*found.node, change.contents().size())) ? v1::OK : v1::CELL_FULL;
 }
 
-// Contents that are a decimal number, or empty: 0.
-v1::Code Cell::JudgeAdd(const Found& found, const v1::Command& change, v1::Outcome& outcome) const {
+// Contents that are a decimal number, or empty: 0. Every answer tells something of them.
+v1::Code Cell::JudgeAdd(const Found& found, const session::Session& session, const v1::Command& change,
+                        v1::Outcome& outcome) const {
+  if (Knows(v1::FEATURE_RIGHTS) && JudgeRight(session, *found.handle, *found.node, v1::GET_CONTENTS) != v1::OK) {
+    return v1::PERMISSION_DENIED;
+  }
   if (!found.node->HasContents()) return v1::IS_A_DIRECTORY;
   const std::optional<int64_t> before = ParseNumber(found.node->contents.view());
   if (!before) return v1::NOT_A_NUMBER;
@@ -336,7 +303,7 @@ v1::Code Cell::JudgeAdd(const Found& found, const v1::Command& change, v1::Outco
   return HasRoom(Growth(*found.node, std::to_string(*sum).size())) ? v1::OK : v1::CELL_FULL;
 }
 
-// The right is looked at again: whoever may set the names must not keep that after it was taken away [D-49].
+// This right, and that to delete, is checked again even in a cell without FEATURE_RIGHTS.
 v1::Code Cell::JudgeSetAcl(const Found& found, const session::Session& session, const v1::Command& change,
                            v1::Outcome& outcome) const {
   const lock::Node& node = *found.node;
@@ -401,6 +368,7 @@ void Cell::Write(Entry& entry, lock::Node& node, std::string_view contents) {
   const lock::Node& parent = tree_.TouchChildren(node.parent, entry.position);
   Tell(node, v1::EVENT_CONTENTS, node.content_generation, entry);
   TellOfChildren(parent, entry);
+  NoteIfList(node, entry);
   DescribeContents(node, entry.outcome());
   entry.applied.effect = true;
 }
@@ -409,6 +377,7 @@ void Cell::SetAcl(Entry& entry, lock::Node& node) {
   node.acl = Changed(node.acl, entry.command);
   ++node.acl_generation;
   tree_.Refresh(node);
+  entry.applied.acl_changes.push_back({std::string(node.path.view())});
   entry.outcome().set_acl_generation(node.acl_generation);
   entry.applied.effect = true;
 }
@@ -448,6 +417,10 @@ void Cell::RemoveNode(lock::Node& node, Entry& entry) {
     lock::Node* parent = tree_.Find(next->parent);
     Tell(*next, v1::EVENT_HANDLE_INVALID, entry.position.value(), entry);
     subscriptions_.RemoveAll(next->instance);
+    NoteIfList(*next, entry);
+    if (Knows(v1::FEATURE_GENERATIONS)) {
+      generation_floor_ = std::max({generation_floor_, next->content_generation, next->acl_generation});
+    }
     tree_.Remove(next->instance, entry.position);
     TellOfChildren(*parent, entry);
     next = parent->Abandoned() ? parent : nullptr;

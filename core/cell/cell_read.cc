@@ -161,7 +161,8 @@ void Cell::Read(const v1::Command& command, v1::Outcome& outcome) const {
   if (node == nullptr) return outcome.set_code(v1::STALE_HANDLE);
   if (const v1::Code code = JudgeSequencer(command); code != v1::OK) return outcome.set_code(code);
   if (command.kind() == v1::GET_SEQUENCER) return GetSequencer(*node, {session->id(), HandleId(command.handle())}, outcome);
-  if (!MayDo(*handle, command.kind())) return outcome.set_code(v1::PERMISSION_DENIED);
+  if (JudgeRight(*session, *handle, *node, command.kind()) != v1::OK) return outcome.set_code(v1::PERMISSION_DENIED);
+  if (const lock::Node* const file = AclFile(node->acl->names.read)) outcome.set_acl_file(file->instance.value());
   Answer(*node, command, outcome);
 }
 

@@ -25,8 +25,8 @@ lock::Delays Postponed(const lock::Delays& delays, Time now, Duration wait) {
 }  // namespace
 
 // Each session ends as if its client were lost. That is done by what ends them in a cell that lives, in entries that nobody else has.
-LogIndex Cell::BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes, Duration wait) {
-  incarnation_ = incarnation;
+LogIndex Cell::BeginAnew(uint64_t origin, LogIndex index, Probes& probes, Duration wait) {
+  base_ = origin - index.value();
   secrets_ = Secrets();
   name_.clear();
   reserved_ = 0;
@@ -45,11 +45,12 @@ LogIndex Cell::BeginAnew(uint32_t incarnation, LogIndex index, Probes& probes, D
     index = index.Next();
     zookeeper_->End(PositionOf(index), zookeeper_->sessions().last(), applied.zookeeper);
   }
+  // An entry raises the greatest generation by one at most, so no generation has ever exceeded its cell's latest position.
+  features_ |= v1::FEATURE_GENERATIONS;
+  generation_floor_ = origin;
   for (const auto& [instance, unchanged] : tree_.nodes()) {
     lock::Node& node = *tree_.Find(instance);
-    for (uint64_t* const generation : {&node.content_generation, &node.acl_generation}) {
-      *generation = incarnation * kGenerationsPerIncarnation + *generation % kGenerationsPerIncarnation;
-    }
+    node.content_generation = node.acl_generation = origin;
     tree_.Refresh(node);
   }
   if (wait > 0) delays_ = Postponed(delays_, time_, wait);

@@ -67,10 +67,25 @@ void Cell::SetLeaseMax(Entry& entry) {
   lease_max_ = wanted;
 }
 
+// An entry raises a generation by one at most, and a restore of 0.6 by less than it raises the positions.
+uint64_t Cell::BoundOfLostGenerations(Position now) const {
+  constexpr uint64_t kBaseOfNewCell = uint64_t{1} << kIndexBits;
+  bool has_lost_nodes = base_ > kBaseOfNewCell;
+  for (const auto& [instance, node] : tree_.nodes())
+    has_lost_nodes = has_lost_nodes || node->children_made() > node->children().size();
+  return has_lost_nodes ? now.value() - kBaseOfNewCell : 0;
+}
+
 // They only become more: whoever joins later has to know them.
 void Cell::SetFeatures(Entry& entry) {
-  entry.applied.effect = (entry.command.features() & ~features_) != 0;
-  features_ |= entry.command.features();
+  if (!Covered(entry)) return;
+  const uint64_t added = entry.command.features() & ~features_;
+  entry.applied.effect = added != 0;
+  features_ |= added;
+  if ((added & v1::FEATURE_GENERATIONS) != 0) generation_floor_ = BoundOfLostGenerations(entry.position);
+  if ((added & v1::FEATURE_RIGHTS) == 0) return;
+  DenyWaiters(Contested(), entry);
+  for (const auto& [instance, subscribers] : subscriptions_.table()) DenySubscribers(instance, entry);
 }
 
 // One entry, removals before grants: first no waiter of the session is left anywhere, then its locks are released, then the nodes

@@ -10,6 +10,7 @@
 
 #include "core/api/command_kinds.h"
 #include "core/api/path.h"
+#include "core/api/principal.h"
 #include "core/cell/cell.h"
 #include "core/wire/frame.h"
 
@@ -57,6 +58,8 @@ void Cell::TouchedBy(const v1::Command& command, Time time, Touches& touches) co
 void Cell::TouchedBy(const v1::Command& command, const session::Session* session, Time time, Touches& touches) const {
   touches.clear();
   if (command.kind() == v1::EXPIRE_LOCK_DELAYS) return TouchedByDelays(std::max(time, time_), touches);
+  const bool adds_rights = command.kind() == v1::SET_FEATURES && (command.features() & ~features_ & v1::FEATURE_RIGHTS) != 0;
+  if (adds_rights) return TouchedByLostRights(touches);
   if (session == nullptr) return;
   if (command.kind() == v1::EXPIRE_SESSION) return TouchedByEnd(*session, touches);
   if (IsSettled(*session, command)) return;
@@ -69,32 +72,30 @@ void Cell::TouchedBy(const v1::Command& command, const session::Session* session
   }
   const session::Handle* handle = HandleOf(*session, command);
   const lock::Node* node = handle == nullptr ? nullptr : tree_.Find(handle->instance);
-  if (node != nullptr) TouchedOnHandle(command, *handle, *node, time, touches);
+  if (node != nullptr) TouchedOnHandle(command, *session, *handle, *node, time, touches);
 }
 
 // What would be refused touches nothing: nobody's cache is flushed for it.
-void Cell::TouchedOnHandle(const v1::Command& command, const session::Handle& handle, const lock::Node& node, Time time,
-                           Touches& touches) const {
-  if (!MayDo(handle, command.kind())) return;
-  const SessionId session(command.session());
-  const bool holds = node.lock.HoldOf({session, HandleId(command.handle())}) != nullptr;
+void Cell::TouchedOnHandle(const v1::Command& command, const session::Session& session, const session::Handle& handle,
+                           const lock::Node& node, Time time, Touches& touches) const {
+  if (JudgeRight(session, handle, node, command.kind()) != v1::OK) return;
+  const bool holds = node.lock.HoldOf({SessionId(command.session()), HandleId(command.handle())}) != nullptr;
   const bool in_lock = holds || handle.waits;
   switch (command.kind()) {
     case v1::SET_CONTENTS:
-      if (!node.HasContents()) return;
       if (command.compare() && command.generation() != node.content_generation) return;
-      Add(touches, node.instance, v1::CACHE_DATA | v1::CACHE_STAT);
-      return Add(touches, node.parent, v1::CACHE_CHILDREN);
-    case v1::SET_ACL:
-      if (command.compare() && command.generation() != node.acl_generation) return;
-      return Add(touches, node.instance, v1::CACHE_STAT);
+      [[fallthrough]];
     case v1::ADD:
-      if (!node.HasContents()) return;
-      Add(touches, node.instance, v1::CACHE_DATA | v1::CACHE_STAT);
-      return Add(touches, node.parent, v1::CACHE_CHILDREN);
+      if (node.HasContents()) TouchedByWrite(command, node, touches);
+      return;
+    case v1::SET_ACL: {
+      if (command.compare() && command.generation() != node.acl_generation) return;
+      const bool ends_waits = Knows(v1::FEATURE_RIGHTS) && !node.lock.waiters().empty();
+      return Add(touches, node.instance, v1::CACHE_STAT | (ends_waits ? v1::CACHE_LOCK_STATE : 0));
+    }
     case v1::DELETE:
-      if (v1::Outcome unused; JudgeDelete({v1::OK, &handle, &node}, *sessions_.Find(session), command, unused) == v1::OK) {
-        TouchedByTaking(node, session, touches);
+      if (v1::Outcome unused; JudgeDelete({v1::OK, &handle, &node}, session, command, unused) == v1::OK) {
+        TouchedByTaking(node, session.id(), touches);
       }
       return;
     case v1::ACQUIRE:
@@ -116,9 +117,43 @@ void Cell::TouchedByPart(const v1::Command& part, const session::Session& sessio
   const lock::Node* node = NodeOf(session, part);
   if (node == nullptr) return TouchedByOpen(part, touches);
   if (ActOf(part.kind()) == v1::DELETE) return TouchedByTaking(*node, SessionId(), touches);
-  if (Has(part.kind(), Trait::kOnHandle)) return TouchedOnHandle(part, *HandleOf(session, part), *node, time, touches);
-  Add(touches, node->instance, v1::CACHE_DATA | v1::CACHE_STAT);
-  Add(touches, node->parent, v1::CACHE_CHILDREN);
+  if (Has(part.kind(), Trait::kOnHandle)) return TouchedOnHandle(part, session, *HandleOf(session, part), *node, time, touches);
+  TouchedByWrite(part, *node, touches);
+}
+
+// An ADD has no contents, so it counts as taking everybody off a list.
+void Cell::TouchedByWrite(const v1::Command& write, const lock::Node& node, Touches& touches) const {
+  Add(touches, node.instance, v1::CACHE_DATA | v1::CACHE_STAT);
+  Add(touches, node.parent, v1::CACHE_CHILDREN);
+  TouchedByList(node, write.contents(), touches);
+}
+
+void Cell::TouchedByList(const lock::Node& node, std::string_view contents, Touches& touches) const {
+  if (!IsAclFile(node.path.view()) || !Knows(v1::FEATURE_RIGHTS)) return;
+  const auto is_unlisted = [&](const auto& waiter) {
+    return !lock::Lists(contents, sessions_.Find(waiter.second.owner.session)->principal());
+  };
+  for (const lock::Node* const contested : Contested()) {
+    if (contested->acl->names.write != BaseName(node.path.view())) continue;
+    if (std::ranges::any_of(contested->lock.waiters(), is_unlisted)) Add(touches, contested->instance, v1::CACHE_LOCK_STATE);
+  }
+}
+
+void Cell::TouchedByLostRights(Touches& touches) const {
+  for (const auto& [id, session] : sessions_.sessions()) {
+    for (const auto& [unused, handle] : session->handles()) {
+      const lock::Node* const node = tree_.Find(handle.instance);
+      if (node != nullptr && handle.readable && !Allows(node->acl->names.read, *session)) {
+        Add(touches, node->instance, v1::CACHE_STAT);
+      }
+    }
+  }
+  for (const lock::Node* const node : Contested()) {
+    const auto is_denied = [&](const auto& waiter) {
+      return !Allows(node->acl->names.write, *sessions_.Find(waiter.second.owner.session));
+    };
+    if (std::ranges::any_of(node->lock.waiters(), is_denied)) Add(touches, node->instance, v1::CACHE_LOCK_STATE);
+  }
 }
 
 // Also what others believe who hold the lock.
@@ -198,6 +233,7 @@ void Cell::TouchedByAcquire(const v1::Command& command, const lock::Node& node, 
 void Cell::TouchedByRemoval(const lock::Node& node, Touches& touches) const {
   for (const lock::Node* next = &node; next != nullptr;) {
     Add(touches, next->instance, kCacheNode);
+    TouchedByList(*next, "", touches);
     const lock::Node* parent = tree_.Find(next->parent);
     if (parent == nullptr) return;
     Add(touches, parent->instance, v1::CACHE_CHILDREN);

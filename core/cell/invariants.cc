@@ -78,8 +78,7 @@ Problem CheckNode(const NodeView& node, const Index& index) {
   if (node.content_generation == 0) return node.path + ": has no content generation";
   if (node.acl_generation == 0) return node.path + ": has no ACL generation";
   if (!node.directory && node.children_changed) return node.path + ": is a file whose children changed";
-  const bool rewritten = node.content_generation % kGenerationsPerIncarnation > 1;
-  if (rewritten ? node.content_changed <= node.instance : node.content_changed != node.instance) {
+  if (node.content_generation == 1 ? node.content_changed != node.instance : node.content_changed < node.instance) {
     return node.path + ": its contents were not written when they were";
   }
   if (node.children_made < node.children) return node.path + ": has more children than were made";

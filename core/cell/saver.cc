@@ -189,8 +189,8 @@ Saver Cell::SaverOf() const {
   if (changed) version = kStateVersionOfSecrets;
   if ((features_ & kFeaturesOfVersion13) != 0) version = kStateVersionOfLeases;
   if (zookeeper_) version = zookeeper_->has_extras() ? kStateVersionOfExtras : kStateVersionOfZnodes;
-  out.U32(version);
-  out.U32(incarnation_);
+  out.U32(Knows(v1::FEATURE_GENERATIONS) ? kStateVersionOfGenerations : version);
+  out.U32(static_cast<uint32_t>(base_ >> kIndexBits));
   out.U64(last_.value());
   out.U64(static_cast<uint64_t>(time_));
   out.U64(secrets_.oldest().low);
@@ -199,6 +199,11 @@ Saver Cell::SaverOf() const {
   out.U64(static_cast<uint64_t>(lease_max_));
   out.U32(reserved_);
   if (features_ != 0) out.U64(features_);
+  if (Knows(v1::FEATURE_GENERATIONS)) {
+    out.U64(base_);
+    out.U64(generation_floor_);
+    out.U32(version);
+  }
   if (version >= kStateVersionOfLeases) out.U8(changed ? 1 : 0);
   if (changed) secrets_.SaveChanges(out);
   std::string tail;

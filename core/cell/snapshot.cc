@@ -146,9 +146,10 @@ bool LoadResults(ByteReader& in, session::Results& results) {
 bool Cell::Load(std::string_view bytes) {
   ByteReader in(bytes);
   if (in.U32() != kStateMagic) return false;
-  const uint32_t version = in.U32();
-  if (version < kStateVersion || version > kStateVersionOfExtras) return false;
-  incarnation_ = in.U32();
+  uint32_t version = in.U32();
+  if (version < kStateVersion || version > kStateVersionOfGenerations) return false;
+  const uint32_t high_bits = in.U32();
+  base_ = uint64_t{high_bits} << kIndexBits;
   last_ = Take<Position>(in);
   time_ = static_cast<Time>(in.U64());
   const MacKey oldest{in.U64(), in.U64()};
@@ -157,6 +158,14 @@ bool Cell::Load(std::string_view bytes) {
   reserved_ = in.U32();
   features_ = version >= kStateVersionOfFeatures ? in.U64() : 0;
   if (version >= kStateVersionOfFeatures && features_ == 0) return false;  // a state has one encoding
+  if ((version == kStateVersionOfGenerations) != Knows(v1::FEATURE_GENERATIONS)) return false;
+  generation_floor_ = 0;
+  if (version == kStateVersionOfGenerations) {
+    base_ = in.U64();
+    generation_floor_ = in.U64();
+    version = in.U32();
+  }
+  if (version > kStateVersionOfExtras || base_ >> kIndexBits != high_bits) return false;
   if ((version >= kStateVersionOfLeases) != ((features_ & kFeaturesOfVersion13) != 0)) return false;
   uint8_t changed = version == kStateVersionOfSecrets ? 1 : 0;
   if (version >= kStateVersionOfLeases) changed = in.U8();
@@ -164,7 +173,7 @@ bool Cell::Load(std::string_view bytes) {
   if (oldest) secrets_.Begin(oldest);
   if (changed > 1 || (changed == 1 && !secrets_.LoadChanges(in, last_))) return false;
   if (secrets_ ? !IsCellName(name_) : !name_.empty()) return false;
-  if (reserved_ > uint32_t{kBatchPartsMax} || incarnation_ > kIncarnationMax || time_ < 0 || time_ > kClusterTimeMax) return false;
+  if (reserved_ > uint32_t{kBatchPartsMax} || time_ < 0 || time_ > kClusterTimeMax) return false;
   sessions_ = session::SessionTable();
   if (!LoadNodes(in) || last_.value() < tree_.nodes().last().value() + reserved_) return false;  // the latter are free
   if (!LoadList(in, [&] { return LoadSession(in); }) || !LoadDelays(in)) return false;

@@ -46,10 +46,6 @@ struct LockView {
   friend bool operator==(const LockView&, const LockView&) = default;
 };
 
-// A restore raises each generation to `incarnation * kGenerationsPerIncarnation` plus its count of changes, so that none from
-// before the restore matches a later state of the node [D-102].
-inline constexpr uint64_t kGenerationsPerIncarnation = 1'000'000'000'000;
-
 struct NodeView {
   std::string path;
   Position instance;

@@ -124,7 +124,7 @@ struct Watch {
   Position instance;
   uint64_t content_generation = 0;  // told, or known from Open or an own write
   Position children_changed;
-  bool gone = false;                // the node was removed, and nothing more is told; told if the handle asked for that
+  bool gone = false;                // the node was removed or may no longer be read, and nothing more is told
 };
 
 // What an endpoint of the list has said of itself, since the client last looked for a cell.
@@ -133,6 +133,7 @@ struct EndpointCell {
   std::string cell;      // the name of the cell it belongs to; empty: it has not said so
   uint64_t cell_id = 0;  // tells cells of one name apart; 0: it does not know
   bool silent = false;   // it was asked, and cannot be reached or has not answered in time
+  std::optional<uint64_t> site = std::nullopt;  // tells a cell from its copies; absent: it does not say
 };
 
 // Why the client was turned away last.

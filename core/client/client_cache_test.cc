@@ -21,7 +21,8 @@ struct ClientCache : testing::Test {
     return HandleId(h.answers.at(call).handle());
   }
   // The answer to the last request: the contents, and leave to keep them.
-  v1::Reply Contents(const std::string& contents, uint64_t item_number = 0, uint32_t classes = v1::CACHE_DATA) const {
+  v1::Reply Contents(const std::string& contents, uint64_t item_number = 0,
+                     uint32_t classes = v1::CACHE_DATA | v1::CACHE_STAT) const {
     v1::Reply reply = h.Replied(h.Last<v1::Request>(), v1::OK);
     reply.mutable_outcome()->set_instance(kInstance);
     reply.mutable_outcome()->set_contents(contents);
@@ -271,7 +272,7 @@ TEST(ClientWithAReadyCache, IsAskedForALeaseSomeTimeAfterTheLastRead) {
   const HandleId handle = h.OpenHandle();
   h.Call(v1::GET_CONTENTS, handle);
   v1::Reply reply = h.Replied(h.Last<v1::Request>(), v1::OK);
-  reply.set_classes(v1::CACHE_DATA);
+  reply.set_classes(v1::CACHE_DATA | v1::CACHE_STAT);
   h.Deliver(reply);
   h.Run(2 * kSecond);
   EXPECT_TRUE(h.Answered(h.Call(v1::GET_CONTENTS, handle)));
@@ -301,7 +302,7 @@ TEST(ClientWithoutCache, SaysSoAndKeepsNothing) {
     EXPECT_FALSE(h.Answered(h.Call(v1::GET_CONTENTS, handle)));
     v1::Reply reply = h.Replied(h.Last<v1::Request>(), v1::OK);
     reply.mutable_outcome()->set_instance(kInstance);
-    reply.set_classes(v1::CACHE_DATA);
+    reply.set_classes(v1::CACHE_DATA | v1::CACHE_STAT);
     h.Deliver(reply);
   }
 }

@@ -54,6 +54,7 @@ struct HardState {
   Term term;
   ReplicaId vote;        // none: no vote in `term`
   Duration promise = 0;  // largest E_min under which a vote may have been promised; a restarted voter waits this long
+  uint64_t site = 0;     // at which the replica last had a leader [D-82]
   friend bool operator==(const HardState&, const HardState&) = default;
 };
 

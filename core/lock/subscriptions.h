@@ -28,6 +28,7 @@ class Subscriptions {
   // The node is gone.
   void RemoveAll(Position instance) { table_.erase(instance); }
   void Clear() { table_.clear(); }
+  const absl::btree_map<Position, Subscribers>& table() const { return table_; }
   // Null if nobody wants to hear of the node.
   const Subscribers* Of(Position instance) const {
     const auto it = table_.find(instance);

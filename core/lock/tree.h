@@ -43,7 +43,7 @@ struct Node {
   Position instance;
   Position parent;  // the root's is its own
   Blob path;  // never changes
-  uint64_t content_generation = 1;  // +1 per write, also of equal contents [D-45, C-10]
+  uint64_t content_generation = 1;  // +1 per write, also of equal contents; a new node may begin higher [D-45, C-10]
   Position content_changed;         // the entry that last wrote the contents, or made the node
   Time changed_at = 0;              // cluster time of that entry [L6]
   Blob contents;                    // none if !HasContents()

@@ -104,6 +104,8 @@ void Proxy::FollowUplink(Effects& out) {
   hello.set_cell(uplink_.peer().cell());
   hello.set_cell_id(uplink_.peer().cell_id());
   hello.set_incarnation(uplink_.peer().incarnation());
+  hello.set_origin(uplink_.peer().origin());
+  hello.set_site(uplink_.peer().site());
   hello.set_role(v1::Hello::SERVER);
   hello.set_proxy(config_->name);
   hello.set_features(v1::FEATURE_FAREWELL);

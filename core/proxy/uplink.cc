@@ -140,7 +140,7 @@ void Uplink::OnRenewal(Time now, const v1::Renewal& renewal, Effects& out) {
     locator_.NotMaster(now, renewal.located().endpoint());
     return;
   }
-  const v1::CellRecord cell = client::CellOf(link_.peer.cell(), renewal.cell_id(), Epoch(renewal.epoch()));
+  const v1::CellRecord cell = client::CellOf(link_.peer, renewal.cell_id(), Epoch(renewal.epoch()));
   if (Rejects(now, cell, out)) return;
   client::Adopt(cell, record_);
   if (renewal.has_located()) locator_.Learn(renewal.located().members());

@@ -58,7 +58,6 @@ bool IsSettled(const v1::Configuration& configuration) {
 v1::Configuration WithLearner(v1::Configuration configuration, v1::Member member, ReplicaId replaces) {
   member.set_seat(v1::SEAT_LEARNER);
   member.set_replaces(replaces.value());
-  member.clear_recorded_endpoint();
   configuration.set_latest_member(member.id());
   *configuration.add_members() = std::move(member);
   return configuration;

@@ -140,7 +140,12 @@ bool Raft::IsStalledByDisk(const Context& ctx) const {
 bool Raft::AwaitsFollowers(Time now, Duration length) const {
   if (role_ != Role::kLeader || commit_ == log_.last()) return false;
   if (ClusterTime(now) - log_.TimeAt(std::max(commit_.Next(), term_start_)) <= length) return false;
-  const auto answers = [&](ReplicaId id) { return id == options_.self || now - HeardFrom(id).value_or(elected_at_) <= length; };
+  const auto answers = [&](ReplicaId id) {
+    // A follower that is sent a snapshot answers even if its disk takes nothing.
+    const Progress* const progress = progress_.Find(id);
+    if (progress != nullptr && progress->state == Progress::kSnapshot) return false;
+    return id == options_.self || now - HeardFrom(id).value_or(elected_at_) <= length;
+  };
   return ReachedByQuorum<int>(configuration(), refinements().commit_quorum, answers) == 0;
 }
 
@@ -209,7 +214,7 @@ void Raft::BecomeFollower(Context& ctx, Term term, ReplicaId leader) {
 
 void Raft::SaveHardState(Context& ctx) {
   promise_max_ = std::max(promise_max_, ElectionMin());
-  ctx.storage.SetVote({term_, vote_, promise_max_});
+  ctx.storage.SetVote({term_, vote_, promise_max_, ctx.storage.hard().site});
 }
 
 void Raft::AppendToLog(Entry entry) {

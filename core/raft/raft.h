@@ -171,6 +171,8 @@ class Raft {
   const v1::Configuration& committed_configuration() const { return configurations_.At(commit_); }
   // The entry that holds it; none: it is the bootstrap's.
   LogIndex configured_at() const { return configurations_.index(); }
+  // The one before configuration(), or the oldest that is known.
+  const v1::Configuration& former_configuration() const { return configurations_.At(configured_at().Prev()); }
   // Changes whenever configuration() does.
   uint64_t configuration_version() const { return configurations_.version(); }
   // Lowest index changed since the last call; none if nothing changed.

@@ -101,7 +101,7 @@ class CacheLease : public testing::Test {
 };
 
 TEST_F(CacheLease, LastsForTheAuthorityOfTheMaster) {
-  EXPECT_EQ(Read(), v1::CACHE_DATA);
+  EXPECT_EQ(Read(), v1::CACHE_DATA | v1::CACHE_STAT);
   EXPECT_EQ(Ask(), server_.view().authority_until - server_.now());
   EXPECT_LE(Ask(), kAuthorityMost);
 }

@@ -48,6 +48,17 @@ TEST_F(PeerHandshake, RefusesAnotherCellOrIncarnation) {
   }
 }
 
+TEST_F(PeerHandshake, RefusesACopyOfItsCellAndAnotherRestoreOfItsBackup) {
+  for (const uint32_t id : {kMember, kFutureMember}) {
+    v1::Hello copy = server_.PeerHello(id);
+    copy.set_site(5);
+    EXPECT_FALSE(Admits(copy)) << id;
+    v1::Hello restored = server_.PeerHello(id);
+    restored.set_origin(5);
+    EXPECT_FALSE(Admits(restored)) << id;
+  }
+}
+
 TEST_F(PeerHandshake, AdmitsAReplicaThatKnowsNoCellOnlyIfItIsAMember) {
   for (const uint32_t id : {kMember, kFormerMember, kFutureMember}) {
     v1::Hello hello = server_.PeerHello(id);
@@ -65,7 +76,7 @@ TEST_F(PeerHandshake, RefusesAMemberWithAnotherDirectory) {
 TEST_F(PeerHandshake, RefusesWhoeverLacksABitOfTheBaseline) {
   for (const uint32_t id : {kMember, kFutureMember}) {
     v1::Hello hello = server_.PeerHello(id);
-    hello.set_features(kBaseline);
+    hello.set_features(kFeatures);
     EXPECT_TRUE(Admits(hello)) << id;
     for (uint64_t feature = 1; feature <= kBaseline; feature *= 2) {
       hello.set_features(kEveryFeature & ~feature);

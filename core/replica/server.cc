@@ -189,12 +189,14 @@ void Server::State::StartTakingPart(raft::Context& ctx) {
   leader_known_at = ctx.now;
   raft.OnClockRate(ctx, clock_trusted);
   if (excluded()) raft.Exclude(ctx);
-  standing.Start(ctx, raft, cell, recovered, seed);
+  if (raft.log().last()) site.Start(raft.configuration(), raft.former_configuration(), recovered.hard.site);
+  site.Follow(raft.configuration(), /*led=*/false);
+  standing.Start(ctx, raft, cell, recovered, site, seed);
   raft.SetCell(hello().cell_id());
   CoreEvent& event = ctx.out.Event(CoreEvent::kRecovered);
   event.term = raft.term();
   event.index = raft.log().last();
-  standing.CompareMembers(raft, ctx.out);
+  standing.CompareMembers(raft, site, ctx.out);
 }
 
 // ------------------------------------------------------------------------------------------------------------- consequences
@@ -205,6 +207,7 @@ void Server::State::Settle(raft::Context& ctx) {
     StartTakingPart(ctx);
     if (!started) return;
   }
+  FollowSite(ctx);
   applier.InstallIncoming(ctx, raft, cell);
   FollowRole(ctx);
   applier.ApplyCommitted(ctx, raft, cell, peers, [&](Term term, const v1::Command& command, const cell::Applied& result) {
@@ -214,6 +217,7 @@ void Server::State::Settle(raft::Context& ctx) {
     halted = true;
     return;
   }
+  RecordSite(ctx);
   NameDisks(ctx);
   TurnAwayMisfits(ctx);
   MakeRoomIfRemoved(ctx);
@@ -228,7 +232,7 @@ void Server::State::Settle(raft::Context& ctx) {
   // More was committed than one step may apply, or is to be saved.
   const Time next = applier.Settle(ctx, raft, cell);
   if (next != kNever && next != std::exchange(continue_at, next)) ctx.out.Arm(TimerId::kContinue, next);
-  peers.Dial(ctx.now, raft.configuration(), raft.configuration_version(), addresses, hello(), config->dialling.retry, ctx.out);
+  peers.Dial(ctx.now, raft.configuration(), raft.configuration_version(), site, hello(), config->dialling.retry, ctx.out);
 }
 
 void Server::State::FollowRole(raft::Context& ctx) {
@@ -241,6 +245,12 @@ void Server::State::FollowRole(raft::Context& ctx) {
     zookeeper.Resign(ZkReplica(*this, ctx).context());
   }
   if (leads && master.phase() == Phase::kNone) master.Recover(epoch);
+}
+
+void Server::State::RecordSite(raft::Context& ctx) {
+  const auto moved = raft.MayChangeMembers() ? site.ToRecord(raft.configuration()) : std::nullopt;
+  SOMETIMES(ctx.out.probes(), kSiteRecorded, moved.has_value());
+  if (moved.has_value()) raft.ChangeMembers(ctx, *moved);
 }
 
 // From then on nobody passes for a member because he has its number and its endpoint: a lost directory does not vote [D-31].

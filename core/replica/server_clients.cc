@@ -102,6 +102,7 @@ void Server::State::AnswerStale(raft::Context& ctx, ConnId conn, const std::stri
     master.Locate(m, *reply.mutable_located());
   } else {
     cell.ReadPath(principal, question, outcome);
+    if (outcome.code() == v1::PERMISSION_DENIED) RecordDenial(principal, question.path(), question, ctx.out);
   }
 }
 

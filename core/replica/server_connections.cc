@@ -1,8 +1,10 @@
 // Who connects to a server and whom it connects to, and the frames of other replicas.
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_cat.h"
 #include "core/api/frame_rights.h"
 #include "core/base/check.h"
 #include "core/raft/members.h"
@@ -129,7 +131,8 @@ void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const Conn
   if (!MaySay(up.proven, *up.peer)) return Refuse(ctx, member, up.conn, NotProven());
   const Refusal refusal = Judge(hello(), raft.configuration(), *up.peer, member, RequiredFeatures());
   // The features of whoever else answers at a member's address say nothing of that member [D-66].
-  if (refusal.code == v1::MALFORMED || refusal.code == v1::MIXED_CELLS || refusal.code == v1::PERMISSION_DENIED) {
+  if (refusal.code == v1::MALFORMED || refusal.code == v1::MIXED_CELLS || refusal.code == v1::PERMISSION_DENIED ||
+      refusal.code == v1::OTHER_SITE) {
     ReportRefusal(member, refusal.code, ctx.out);
     HangUp(ctx, up.conn);
     return TurnAway(up.conn, refusal, ctx.out, EvidenceAbout(raft, peers, hello(), *up.peer));
@@ -145,10 +148,40 @@ void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const Conn
   raft.SetPeerConn(ctx, member, up.conn);
 }
 
-void Server::State::OnQueryUp(raft::Context& ctx, const ConnUp& up) {
-  if (up.peer->boot() == hello().boot()) addresses.FoundItselfAt(peers.queried());
-  HangUp(ctx, up.conn);
-  ctx.out.Close(up.conn, CloseReason::kShutdown);
+void Server::State::OnQueryEnded(raft::Context& ctx, ConnId conn, const v1::Hello* theirs) {
+  const std::string asked = site.ToQuery(raft.configuration());
+  HangUp(ctx, conn);
+  if (theirs != nullptr) ctx.out.Close(conn, CloseReason::kShutdown);
+  if (asked != peers.queried() || site.OnAnswer(hello(), theirs)) return;
+  ctx.out.Halt(HaltReason::kOriginalRuns, absl::StrCat("replica ", config->self.value(), " runs at ", asked));
+  halted = true;
+}
+
+// The vote is written before any entry of the same step, so no entry of a site is durable without it.
+void Server::State::FollowSite(raft::Context& ctx) {
+  if (site.Follow(raft.configuration(), static_cast<bool>(raft.leader()))) peers.Redial();
+  if (raft.leader() && storage.hard().site != site.stored()) {
+    raft::HardState hard = storage.hard();
+    hard.site = site.stored();
+    storage.SetVote(hard);
+  }
+  const bool has_changed = hello().site() != site.id();
+  standing.SetSite(raft, site, ctx.out);
+  if (!has_changed) return;
+  for (const ReplicaId member : peers.NotOfSite(site.id())) {
+    const ConnId conn = peers.ConnOf(member);
+    HangUp(ctx, conn);
+    ctx.out.Close(conn, CloseReason::kForeign);
+  }
+  std::vector<ConnId> foreign;
+  for (const auto& [conn, from] : inbound.accepted()) {
+    if (from.member && from.site != site.id()) foreign.push_back(conn);
+  }
+  for (const ConnId conn : foreign) {
+    ctx.out.Close(conn, CloseReason::kForeign);
+    Forget(conn);
+  }
+  peers.Redial();
 }
 
 void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
@@ -156,7 +189,7 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
   if (zookeeper.Owns(up.conn)) return OnZkRelayUp(ctx, up);
   const v1::Hello& theirs = *up.peer;
   const ReplicaId dialled = peers.MemberOf(up.conn);
-  if (dialled == config->self) return OnQueryUp(ctx, up);
+  if (dialled == config->self) return OnQueryEnded(ctx, up.conn, up.peer);
   const bool as_member = theirs.role() == v1::Hello::PEER || theirs.role() == v1::Hello::SERVER;
   const bool of_replica = as_member && theirs.proxy().empty() && theirs.cell() == config->cell && MaySay(up.proven, theirs);
   if (of_replica) standing.Hear(ctx.now, raft, theirs, dialled);
@@ -188,6 +221,7 @@ void Server::State::OnConnDown(raft::Context& ctx, const ConnDown& down) {
     inbound.ForgetZooKeeper(down.conn);
     return zookeeper.OnConnDown(ZkReplica(*this, ctx).context(), down.conn);
   }
+  if (peers.MemberOf(down.conn) == config->self) return OnQueryEnded(ctx, down.conn, nullptr);
   inbound.accepted().contains(down.conn) ? Forget(down.conn) : HangUp(ctx, down.conn);
 }
 
@@ -231,6 +265,7 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   if (segment != nullptr) return take_segment();
   if (const auto* state = message.As<v1::StateDigest>()) return OnState(ctx, from, *state);
   if (excluded()) return;
+  if (!site.Admits(from.site)) return Disconnect(ctx, deliver.conn, OtherSite());
   if (!divergence.Admits(raft.log(), raft.commit(), raft.term(), message)) {
     return peers.Remind(from.member, applier.ToldState(raft), ctx.out, divergence.conflict());
   }

@@ -89,6 +89,7 @@ struct Server::State {
   void Settle(raft::Context& ctx);
   void StartTakingPart(raft::Context& ctx);
   void FollowRole(raft::Context& ctx);
+  void RecordSite(raft::Context& ctx);
   void NameDisks(raft::Context& ctx);
   void MakeRoomIfRemoved(raft::Context& ctx);
   void GoOnWithTransfer(raft::Context& ctx);
@@ -123,8 +124,10 @@ struct Server::State {
   // The cell will know the member by no disk at all: what it promised is lost.
   void Disown(raft::Context& ctx, ReplicaId member);
   void OnDialledUp(raft::Context& ctx, ReplicaId member, const ConnUp& up);
-  // Somebody has answered the query with which this replica looks for itself.
-  void OnQueryUp(raft::Context& ctx, const ConnUp& up);
+  // The query with which this replica looks for itself has ended. `theirs`: who has answered; null: nobody.
+  void OnQueryEnded(raft::Context& ctx, ConnId conn, const v1::Hello* theirs);
+  // Stores and announces the site. If it has changed, the replicas that were connected under the former one are disconnected.
+  void FollowSite(raft::Context& ctx);
   // Turns away the member that was dialled; it is dialled again later.
   void Refuse(raft::Context& ctx, ReplicaId member, ConnId dialled, const Refusal& refusal, const v1::Evidence& evidence = {});
   void OnFarewell(raft::Context& ctx, ReplicaId member, const v1::Farewell& farewell);
@@ -144,7 +147,7 @@ struct Server::State {
   MasterContext ForMaster(raft::Context& ctx) {
     return MasterContext{ctx, raft, cell, applier.applied(),
                          peers.KnownToAll(raft.configuration(), raft.configuration_version(), config->self) & config->features,
-                         secret, peers, addresses, zookeeper.service()};
+                         secret, peers, site, zookeeper.service()};
   }
 
   const ServerConfig* config;
@@ -152,7 +155,7 @@ struct Server::State {
   raft::Raft raft;
   cell::Cell cell;
   Master master;
-  Addresses addresses{config};
+  Site site{config};
   Peers peers;
   Divergence divergence;
   Standing standing;

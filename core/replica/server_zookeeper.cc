@@ -27,7 +27,7 @@ zk::Route Server::State::ZkReplica::route() const {
 void Server::State::ZkReplica::Dial(ConnId conn, ReplicaId member) {
   const v1::Member* const target = raft::FindMember(s_.raft.configuration(), member);
   BRAMAH_CHECK(target != nullptr);
-  v1::Hello& said = ctx_.out.Connect(conn, s_.peers.EndpointOf(*target, s_.raft.configuration(), s_.addresses));
+  v1::Hello& said = ctx_.out.Connect(conn, s_.site.EndpointOf(s_.raft.configuration(), *target));
   said = s_.standing.hello();
   said.set_dialled(member.value());
 }

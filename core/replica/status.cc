@@ -18,14 +18,14 @@ void DescribeReplica(const MasterContext& m, Master& master, v1::StatusReply& re
   reply.set_epoch(master.epoch().value());
   reply.set_master(raft.leader().value());
   const v1::Member* const leader = raft::FindMember(raft.configuration(), raft.leader());
-  if (leader != nullptr) reply.set_master_endpoint(m.addresses.Of(raft.configuration(), *leader));
+  if (leader != nullptr) reply.set_master_endpoint(m.site.EndpointOf(raft.configuration(), *leader));
   reply.set_sessions(m.cell.session_count());
   reply.set_nodes(m.cell.node_count());
   reply.set_state_digest(m.cell.digest());
   reply.set_lease_max_ns(LeaseMax(raft, m.cell));
   reply.set_lacks_room(m.ctx.storage.lacks_room());
   reply.set_last_index(raft.log().last().value());
-  *reply.mutable_configuration() = m.addresses.ForClients(raft.configuration(), raft.configuration());
+  *reply.mutable_configuration() = m.site.Translate(raft.configuration());
   reply.set_configuration_committed(raft.configured_at() <= raft.commit());
   reply.set_everyone_operates(m.cell.id() != 0 && m.cell.EveryoneOperates());
   reply.set_nobody_operates(m.cell.NobodyOperates());

@@ -118,12 +118,14 @@ std::string EncodeVoteSlot(const VoteRecord& record) {
   out.U64(record.hard.term.value());
   out.U32(record.hard.vote.value());
   out.I64(record.hard.promise);
+  if (record.hard.site != 0) out.U64(record.hard.site);
   Seal(&bytes);
   return bytes;
 }
 
 std::optional<VoteRecord> ParseVoteSlot(std::string_view bytes) {
-  const std::optional<std::string_view> sealed = Unseal(bytes.substr(0, kVoteSlotBytes));
+  const std::optional<std::string_view> with_site = Unseal(bytes.substr(0, kVoteSlotBytes + sizeof(uint64_t)));
+  const std::optional<std::string_view> sealed = with_site.has_value() ? with_site : Unseal(bytes.substr(0, kVoteSlotBytes));
   if (!sealed.has_value()) return std::nullopt;
   ByteReader in(*sealed);
   if (!GetHead(in, kVoteMagic)) return std::nullopt;
@@ -134,6 +136,7 @@ std::optional<VoteRecord> ParseVoteSlot(std::string_view bytes) {
   record.hard.term = Term(in.U64());
   record.hard.vote = ReplicaId(in.U32());
   record.hard.promise = in.I64();
+  if (sealed->size() > kVoteSlotBytes) record.hard.site = in.U64();
   if (!in.Finished()) return std::nullopt;
   return record;
 }

@@ -25,7 +25,7 @@ inline constexpr std::string_view kSnapshotMagic = "BRAMAHSN";
 
 inline constexpr uint32_t kFormatVersion = 2;     // of votes, segments and snapshots
 inline constexpr uint32_t kDirectoryVersion = 3;  // of the whole, told by the identity; a program that knows less refuses it
-inline constexpr size_t kVoteSlotBytes = 76;
+inline constexpr size_t kVoteSlotBytes = 76;  // without a site
 inline constexpr size_t kSegmentHeaderBytes = 84;
 inline constexpr size_t kRecordHeaderBytes = 16;
 inline constexpr size_t kBatchRecordBytes = 40;

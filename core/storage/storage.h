@@ -62,6 +62,8 @@ class Storage {
   // ---- promises. Buffered in memory until Flush; REQUIRES: ready().
   // Both slots, one after the other, both synced before the ticket completes [ST-08].
   void SetVote(const raft::HardState& hard);
+  // What was recovered, or last given to SetVote.
+  const raft::HardState& hard() const { return votes_.hard(); }
   // entries[0] has index `first`; first <= last index + 1. A record with index <= last supersedes the tail [ST-14].
   // REQUIRES: first > snapshot index.
   void Append(LogIndex first, absl::Span<const raft::Entry> entries);

@@ -28,21 +28,31 @@ auto Holds(const char* contents) {
   return [contents](const File& file) { return file.contents == contents; };
 }
 
-void PipelineWrites(Burst& burst, Session& session, const std::string& top) {
-  const std::string file = top + "/deep/file";
-  for (const char* const contents : {"1", "2", "3"})
-    burst.Succeeds("Write", session.WriteAsync(file, contents, {.parents = true}));
-  burst.Gives("Read after Write", session.ReadAsync(file), Holds("3"));
-  for (int i = 0; i < 2; ++i) burst.Succeeds("Add", session.AddAsync(file, 2));
-  burst.Gives("GetStat after Add", session.GetStatAsync(file), [](const Stat& stat) { return stat.generation == 5; });
-  burst.Fails("an outdated Write", session.WriteAsync(file, "9", {.generation = 4}), "generation_mismatch");
+// `file` holds 7, at the generation `latest`.
+void PipelineComparisons(Burst& burst, Session& session, const std::string& file, uint64_t latest) {
+  burst.Fails("an outdated Write", session.WriteAsync(file, "9", {.generation = latest - 1}), "generation_mismatch");
   burst.Fails("an Add beyond its bound", session.AddAsync(file, 1, {.most = 7}), "out_of_bounds");
-  burst.Fails("an outdated RemoveIf", session.RemoveIfAsync(file, 4), "generation_mismatch");
-  burst.Succeeds("RemoveIf", session.RemoveIfAsync(file, 5));
+  burst.Fails("an outdated RemoveIf", session.RemoveIfAsync(file, latest - 1), "generation_mismatch");
+  burst.Succeeds("RemoveIf", session.RemoveIfAsync(file, latest));
   burst.Fails("Read after RemoveIf", session.ReadAsync(file), "not_found");
   const auto generation = std::make_shared<uint64_t>();
   burst.Gives("Add", session.AddAsync(file, -3, {}, generation.get()), [](int64_t sum) { return sum == -3; });
   burst.Gives("GetStat after Add", session.GetStatAsync(file), [=](const Stat& stat) { return stat.generation == *generation; });
+}
+
+void PipelineWrites(Burst& burst, Session& session, const std::string& top) {
+  const std::string file = top + "/deep/file";
+  burst.Succeeds("Write", session.WriteAsync(file, "1", {.parents = true}));
+  const auto second = std::make_shared<uint64_t>();  // The generation of a new file cannot be predicted.
+  burst.Gives("Write", session.WriteAsync(file, "2", {.parents = true}), [second](uint64_t written) {
+    *second = written;
+    return true;
+  });
+  burst.Succeeds("Write", session.WriteAsync(file, "3", {.parents = true}));
+  burst.Gives("Read after Write", session.ReadAsync(file), Holds("3"));
+  for (int i = 0; i < 2; ++i) burst.Succeeds("Add", session.AddAsync(file, 2));
+  burst.Gives("GetStat after Add", session.GetStatAsync(file), [=](const Stat& stat) { return stat.generation == *second + 3; });
+  burst.Then([&burst, &session, file, second] { PipelineComparisons(burst, session, file, *second + 3); });
 }
 
 void PipelineRecipes(Burst& burst, Session& session, const std::string& top) {
@@ -202,7 +212,8 @@ void UseSequencer(Burst& burst, Session& session, const std::string& top) {
   });
   burst.Then([&, top] {
     Batch batch;
-    batch.IfHeld(*fenced.lock).IfContains(top + "/f", "1").IfUnchanged(top + "/f", 2).Write(top + "/f", "1");
+    batch.IfHeld(*fenced.lock).IfContains(top + "/f", "1").IfUnchanged(top + "/f", fenced.file->generation() + 1);
+    batch.Write(top + "/f", "1");
     burst.Succeeds("a fenced Batch", batch.CommitAsync(session));
     burst.Fails("its repetition", batch.CommitAsync(session), "guard_failed");
   });
@@ -341,7 +352,8 @@ class Caller : public Program {
                                     OpenWithRandomOptions, OpenWithRandomOptions, PassBadInput,
                                     CancelCalls,           FollowChanges,         RetryAfterDenial};
     const size_t kind = what % (kBursts.size() + kScenes.size() + 3);
-    Scene& scene = *burst_->Keep(Scene{*burst_, *session_, keeper_, host_, history(), top, [this] { AllowRetry(); }});
+    Scene& scene =
+        *burst_->Keep(Scene{*burst_, *session_, keeper_, host_, history(), top, TeamOf(world_.plan), [this] { AllowRetry(); }});
     if (world_.plan.other_cells() > 0) {
       if (mirrors_left_ > 0) {
         --mirrors_left_;

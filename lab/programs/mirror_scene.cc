@@ -24,6 +24,7 @@ struct MirrorUserChange {
     kFill,       // Creates kFillingFiles files in the directory.
     kDenyRead,   // Lets nobody read the node.
     kDenyWrite,  // Lets nobody write the node.
+    kRestrict,   // Lets only the programs read the node.
   };
 
   Kind kind;
@@ -77,6 +78,9 @@ std::vector<MirrorCase> SecondMirrorCases() {
       {.changes = {{kRemove, "/t/d/f"}, {kRemove, "/t/d"}, {kRemove, "/t/f"}, {kRemove, "/t"}, {kWrite, "/t/x"}},
        .problem = "foreign_target",
        .copy = "/x=/t/x "},
+      // The source is restricted, but the copy is not, or one of its files is not.
+      {.changes = {{kRestrict, "/s"}}, .problem = "open_target", .adopt = true},
+      {.changes = {{kRestrict, "/s"}, {kRestrict, "/s/f"}, {kRestrict, "/t"}}, .problem = "open_target", .adopt = true},
       // A mirror of another source adopts the copy.
       {.tally = {.read = 1, .written = 1, .removed = 2}, .copy = "/f=/s/d/f ", .source = "/s/d", .adopt = true},
   };
@@ -126,6 +130,9 @@ class MirrorScene {
       case MirrorUserChange::kFill: return Fill(path);
       case MirrorUserChange::kDenyRead: return SetAcl(path, {.read = kNobody});
       case MirrorUserChange::kDenyWrite: return SetAcl(path, {.write = kNobody});
+      case MirrorUserChange::kRestrict:
+        scene_.burst.Succeeds("Write", scene_.session.WriteAsync("/ls/local/acl/programs", scene_.team, {.parents = true}));
+        return SetAcl(path, {.read = "programs"});
     }
   }
 

@@ -48,9 +48,10 @@ class MirrorProgram : public Program {
   std::string OwnUnfinishedWork() const override {
     if (awaits_acls_) return "";
     const std::string status = absl::StrCat(back_ ? kCopyBack : kCopy, mirror::kStatusSuffix);
-    if (!fails_ && program_.rescan_ns() != 0 && host_.Now() > rescans_by_)
-      return Await("mirror.converges", false, "no scan is due");
-    if (!fails_ && HasLock(program_.target_cell(), status)) return FindDifference();
+    if (!fails_ && HasLock(program_.target_cell(), status)) {
+      const bool is_overdue = program_.rescan_ns() != 0 && host_.Now() > rescans_by_;
+      return is_overdue ? Await("mirror.converges", false, "no scan is due") : FindDifference();
+    }
     return Await("mirror.converges", AwaitsLock(program_.target_cell(), status),
                  fails_ ? "it has not tried again" : "it neither copies nor stands by");
   }

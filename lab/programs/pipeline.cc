@@ -41,7 +41,8 @@ bool HasToWaitFor(const PipelinedCall& call, const PipelinedCall& change) {
   return std::ranges::find_first_of(call.paths, change.paths, ArePathsRelated) != call.paths.end();
 }
 
-void AddModelPart(const ModelChange& part, Batch& batch) {
+// `generation` is the one that the cell has to compare.
+void AddModelPart(const ModelChange& part, std::optional<uint64_t> generation, Batch& batch) {
   const std::string contents = absl::StrCat(part.value);
   switch (part.kind) {
     case ModelChange::kCreate:
@@ -52,7 +53,7 @@ void AddModelPart(const ModelChange& part, Batch& batch) {
       }
       break;
     case ModelChange::kRemove: batch.Remove(part.path); break;
-    case ModelChange::kWrite: batch.Write(part.path, contents, {.generation = part.generation}); break;
+    case ModelChange::kWrite: batch.Write(part.path, contents, {.generation = generation}); break;
     case ModelChange::kAdd: batch.Add(part.path, part.value, part.bounds); break;
   }
 }
@@ -73,6 +74,8 @@ class Pipeline {
   }
 
  private:
+  static constexpr uint64_t kNoGeneration = INT64_MAX;
+
   // Returns a random number below `limit`.
   uint64_t Draw(uint64_t limit) {
     random_state_ = FoldHash(random_state_, limit);
@@ -100,13 +103,25 @@ class Pipeline {
     return path;
   }
 
+  // Returns a generation of the model. It is one that no file has, unless the cell's numbers for the file are known.
+  uint64_t DrawGeneration(const std::string& path) {
+    const uint64_t generation = 1 + Draw(2);
+    return generations_.Actual(NodeOrZeros(states_.back(), path), generation).has_value() ? generation : kNoGeneration;
+  }
+
+  std::optional<uint64_t> ActualGeneration(const ModelChange& change) const {
+    if (change.generation.value_or(kNoGeneration) == kNoGeneration) return change.generation;
+    return generations_.Actual(NodeOrZeros(states_.back(), change.path), *change.generation);
+  }
+
   ModelChange DrawChange() {
     ModelChange change;
+    change.id = ++changes_drawn_;
     change.path = DrawPath();
     change.value = static_cast<int64_t>(1 + Draw(1'000));
     const uint64_t kinds = NamesDirectory(change.path) ? ModelChange::kKindsForDirectory : ModelChange::kKindsForFile;
     change.kind = static_cast<ModelChange::Kind>(Draw(kinds));
-    if (change.kind == ModelChange::kWrite && OneIn(4)) change.generation = 1 + Draw(2);
+    if (change.kind == ModelChange::kWrite && OneIn(4)) change.generation = DrawGeneration(change.path);
     if (change.kind == ModelChange::kAdd && OneIn(3)) change.bounds = {.least = 400, .most = 900};
     return change;
   }
@@ -164,20 +179,24 @@ class Pipeline {
 
   void StartRead(const std::string& path) {
     if (NamesDirectory(path)) {
-      ExpectRead("a pipelined List", path, session_.ListAsync(path), [path](const auto& entries, const ModelTree& tree) {
-        std::string listing;
-        for (const Entry& entry : entries) listing += ListingItem(entry.name, entry.directory, entry.generation);
-        return listing == ListingOf(tree, path);
+      ExpectRead("a pipelined List", path, session_.ListAsync(path), [this, path](const auto& entries, const ModelTree& tree) {
+        return std::ranges::equal(entries, ChildrenOf(tree, path), [&](const Entry& entry, const std::string& name) {
+          if (entry.name != name || entry.directory != NamesDirectory(name)) return false;
+          return entry.directory || generations_.Allows(tree.at(PathBelow(path, name)), entry.generation);
+        });
       });
     } else if (OneIn(3)) {
       ExpectRead("a pipelined Open", path, Handle::OpenAsync(session_, path),
-                 [path](const Handle& file, const ModelTree& tree) { return file.generation() == tree.at(path).generation; });
+                 [this, path](const Handle& file, const ModelTree& tree) {
+                   return generations_.Allows(tree.at(path), file.generation());
+                 });
     } else {
-      ExpectRead("a pipelined Read", path, ReadAsIfBlocking(session_, path), [path](const File& file, const ModelTree& tree) {
-        const ModelNode& node = tree.at(path);
-        return file.contents == absl::StrCat(node.value) && file.generation == node.generation &&
-               file.checksum == Hash64(file.contents);
-      });
+      ExpectRead("a pipelined Read", path, ReadAsIfBlocking(session_, path),
+                 [this, path](const File& file, const ModelTree& tree) {
+                   const ModelNode& node = tree.at(path);
+                   return file.contents == absl::StrCat(node.value) && generations_.Allows(node, file.generation) &&
+                          file.checksum == Hash64(file.contents);
+                 });
     }
   }
 
@@ -215,7 +234,8 @@ class Pipeline {
   void StartChange(ModelChange change) {
     const std::string& path = change.path;
     const bool directory = NamesDirectory(path);
-    if (change.kind == ModelChange::kRemove && !directory && OneIn(2)) change.generation = 1 + Draw(2);
+    if (change.kind == ModelChange::kRemove && !directory && OneIn(2)) change.generation = DrawGeneration(path);
+    const std::optional<uint64_t> generation = ActualGeneration(change);
     if (change.kind == ModelChange::kAdd) {
       next_call_.adds = true;
       change.bounds = {};  // Concurrent Adds may pass each other, so the model cannot say which one would exceed a bound.
@@ -226,13 +246,13 @@ class Pipeline {
       const OpenOptions create{.create = Create::kMust, .directory = directory, .contents = contents};
       ExpectChange("a pipelined creation", possible, Handle::OpenAsync(session_, path, create));
     } else if (change.kind == ModelChange::kWrite) {
-      const uint64_t wanted = NodeOrZeros(states_.back(), path).generation;
-      ExpectChange("a pipelined Write", possible, session_.WriteAsync(path, contents, {.generation = change.generation}),
-                   [wanted](const auto& generation) { return *generation == wanted; });
+      const ModelNode after = NodeOrZeros(states_.back(), path);
+      ExpectChange("a pipelined Write", possible, session_.WriteAsync(path, contents, {.generation = generation}),
+                   [this, after](const auto& written) { return generations_.Learn(after, *written); });
     } else if (change.kind == ModelChange::kAdd) {
       ExpectChange("a pipelined Add", possible, session_.AddAsync(path, change.value));
     } else if (change.generation.has_value()) {
-      ExpectChange("a pipelined RemoveIf", possible, session_.RemoveIfAsync(path, *change.generation));
+      ExpectChange("a pipelined RemoveIf", possible, session_.RemoveIfAsync(path, *generation));
     } else {
       removing_directory_ = directory;
       ExpectChange("a pipelined Remove", possible, session_.RemoveAsync(path));
@@ -256,21 +276,21 @@ class Pipeline {
     std::vector<ModelChange> parts;
     for (uint64_t i = 0; i < count; ++i) {
       parts.push_back(DrawChange());
-      AddModelPart(parts.back(), batch);
+      AddModelPart(parts.back(), ActualGeneration(parts.back()), batch);
     }
     return parts;
   }
 
-  // Returns the result of a batch whose `parts` have led to the present state of the model.
-  Batch::Result ResultOfBatch(const std::vector<ModelChange>& parts, bool guards_hold) const {
-    Batch::Result result;
-    result.as_wished = guards_hold;
-    for (const ModelChange& part : parts) {
-      const ModelNode after = NodeOrZeros(states_.back(), part.path);
-      result.generations.push_back(part.kind == ModelChange::kCreate ? 0 : after.generation);
-      result.values.push_back(part.kind == ModelChange::kAdd ? after.value : 0);
+  // Returns whether `result` is that of a batch whose `parts` have led to the tree `after`.
+  bool IsResultOf(const std::vector<ModelChange>& parts, const ModelTree& after, const Batch::Result& result) {
+    if (result.generations.size() != parts.size() || result.values.size() != parts.size()) return false;
+    for (size_t i = 0; i < parts.size(); ++i) {
+      const ModelNode node = NodeOrZeros(after, parts[i].path);
+      const bool writes = parts[i].kind == ModelChange::kWrite || parts[i].kind == ModelChange::kAdd;
+      if (writes ? !generations_.Learn(node, result.generations[i]) : result.generations[i] != 0) return false;
+      if (result.values[i] != (parts[i].kind == ModelChange::kAdd ? node.value : 0)) return false;
     }
-    return result;
+    return true;
   }
 
   void StartBatch() {
@@ -283,11 +303,10 @@ class Pipeline {
     // A batch with a false guard fails if it has no other parts.
     bool possible = false;
     if (!parts.empty()) possible = ApplyToModel(parts);
-    const Batch::Result wanted = ResultOfBatch(parts, guards_hold);
-    ExpectChange("a pipelined Batch", possible, batch.CommitAsync(session_), [wanted](const auto& result) {
-      return result->as_wished == wanted.as_wished && result->generations == wanted.generations &&
-             result->values == wanted.values;
-    });
+    const auto is_right = [this, parts, guards_hold, after = states_.back()](const auto& result) {
+      return result->as_wished == guards_hold && IsResultOf(parts, after, *result);
+    };
+    ExpectChange("a pipelined Batch", possible, batch.CommitAsync(session_), is_right);
   }
 
   Burst& burst_;
@@ -310,6 +329,8 @@ class Pipeline {
   std::string latest_path_;
   // The first state of the model, and the state after each change that is possible.
   std::vector<ModelTree> states_ = {ModelTree()};
+  uint64_t changes_drawn_ = 0;
+  ModelGenerations generations_;
 };
 
 }  // namespace

@@ -1,6 +1,5 @@
 #include "lab/programs/pipeline_model.h"
 
-#include "absl/strings/str_cat.h"
 #include "core/api/path.h"
 
 namespace bramah::programs {
@@ -12,7 +11,7 @@ bool IsPossibleAlone(const ModelTree& tree, const ModelChange& change) {
   const int64_t sum = node.value + change.value;
   if (sum < change.bounds.least || sum > change.bounds.most) return false;
   if (change.generation.has_value()) return exists && node.generation == *change.generation;
-  if (change.kind == ModelChange::kRemove) return exists && ListingOf(tree, change.path).empty();
+  if (change.kind == ModelChange::kRemove) return exists && ChildrenOf(tree, change.path).empty();
   if (change.kind == ModelChange::kCreate && exists) return false;
   return tree.contains(std::string(ParentPath(change.path)));
 }
@@ -41,16 +40,27 @@ ModelNode NodeOrZeros(const ModelTree& tree, const std::string& path) {
   return found == tree.end() ? ModelNode() : found->second;
 }
 
-std::string ListingItem(const std::string& name, bool directory, uint64_t generation) {
-  return absl::StrCat(name, directory ? 0 : generation, " ");
+bool ModelGenerations::Learn(const ModelNode& node, uint64_t actual) {
+  if (!Allows(node, actual)) return false;
+  offsets_[node.creation] = actual - node.generation;
+  return true;
 }
 
-std::string ListingOf(const ModelTree& tree, const std::string& directory) {
-  std::string listing;
+bool ModelGenerations::Allows(const ModelNode& node, uint64_t actual) const {
+  return actual >= node.generation && Actual(node, node.generation).value_or(actual) == actual;
+}
+
+std::optional<uint64_t> ModelGenerations::Actual(const ModelNode& node, uint64_t generation) const {
+  const auto offset = offsets_.find(node.creation);
+  return offset == offsets_.end() ? std::nullopt : std::optional(offset->second + generation);
+}
+
+std::vector<std::string> ChildrenOf(const ModelTree& tree, const std::string& directory) {
+  std::vector<std::string> names;
   for (const auto& [path, node] : tree) {
-    if (ParentPath(path) == directory) listing += ListingItem(std::string(BaseName(path)), NamesDirectory(path), node.generation);
+    if (ParentPath(path) == directory) names.emplace_back(BaseName(path));
   }
-  return listing;
+  return names;
 }
 
 std::optional<ModelTree> TreeAfter(const ModelTree& tree, const std::vector<ModelChange>& parts) {
@@ -61,7 +71,7 @@ std::optional<ModelTree> TreeAfter(const ModelTree& tree, const std::vector<Mode
       after.erase(part.path);
       continue;
     }
-    ModelNode& node = after[part.path];
+    ModelNode& node = after.try_emplace(part.path, ModelNode{.creation = part.id}).first->second;
     node.value = part.kind == ModelChange::kAdd ? node.value + part.value : part.value;
     ++node.generation;
   }

@@ -16,7 +16,8 @@ namespace bramah::programs {
 // The fields have a meaning only for a file.
 struct ModelNode {
   int64_t value = 0;
-  uint64_t generation = 0;  // of the contents; 1 after the creation
+  uint64_t generation = 0;  // of the contents, counted from 1 at the creation
+  uint64_t creation = 0;    // the id of the change that has created it
 };
 
 // The nodes that exist, by path.
@@ -37,6 +38,21 @@ struct ModelChange {
   std::optional<uint64_t> generation = std::nullopt;
   // The range in which the sum of a kAdd has to lie.
   Bounds bounds = {};
+  uint64_t id = 0;  // differs from that of every other change
+};
+
+// The cell chooses the generation at which a file starts, so that has to be learnt from a result.
+class ModelGenerations {
+ public:
+  // Returns whether `actual`, which a change has returned, is possible for `node`. The first one decides the later ones.
+  bool Learn(const ModelNode& node, uint64_t actual);
+  // Returns whether a read may show `actual` for `node`.
+  bool Allows(const ModelNode& node, uint64_t actual) const;
+  // Returns the cell's number for a generation of the model, if that is known.
+  std::optional<uint64_t> Actual(const ModelNode& node, uint64_t generation) const;
+
+ private:
+  std::map<uint64_t, uint64_t> offsets_;  // by ModelNode::creation
 };
 
 // Returns whether `path` is that of a directory: its name ends with 'd'.
@@ -45,10 +61,8 @@ inline bool NamesDirectory(const std::string& path) { return path.ends_with('d')
 // Returns the node at `path`, or a node of zeros if there is none.
 ModelNode NodeOrZeros(const ModelTree& tree, const std::string& path);
 
-// Returns the text for one child in a listing: its name, its generation or 0 for a directory, and a space.
-std::string ListingItem(const std::string& name, bool directory, uint64_t generation);
-// Returns the ListingItem of each child of `directory`, in the order of their names.
-std::string ListingOf(const ModelTree& tree, const std::string& directory);
+// Returns the names of the children of `directory`, in order.
+std::vector<std::string> ChildrenOf(const ModelTree& tree, const std::string& directory);
 
 // Returns the tree after `parts` were applied as one batch, or std::nullopt if the cell has to refuse them.
 std::optional<ModelTree> TreeAfter(const ModelTree& tree, const std::vector<ModelChange>& parts);

@@ -20,7 +20,16 @@ TEST_F(PipelineModelTest, AppliesAllPartsOfABatch) {
   const ModelTree after = TreeAfter(tree_, {{kAdd, "/d/f", 2}, {kWrite, "/d/g", 9}, {kRemove, "/d/d"}}).value_or(ModelTree());
   EXPECT_EQ(NodeOrZeros(after, "/d/f").value, 7);
   EXPECT_EQ(NodeOrZeros(after, "/d/g").value, 9);
-  EXPECT_EQ(ListingOf(after, "/d"), "f2 g1 ");
+  EXPECT_EQ(NodeOrZeros(after, "/d/f").generation, 2U);
+  EXPECT_EQ(ChildrenOf(after, "/d"), (std::vector<std::string>{"f", "g"}));
+}
+
+TEST(ModelGenerationsTest, TheFirstResultDecidesTheLaterGenerationsOfAFile) {
+  ModelGenerations generations;
+  EXPECT_TRUE(generations.Learn({.generation = 2, .creation = 1}, 42));
+  EXPECT_TRUE(generations.Allows({.generation = 3, .creation = 1}, 43));
+  EXPECT_FALSE(generations.Allows({.generation = 3, .creation = 1}, 42));
+  EXPECT_TRUE(generations.Allows({.generation = 3, .creation = 2}, 50));
 }
 
 TEST_F(PipelineModelTest, RefusesWhatTheTreeForbids) {

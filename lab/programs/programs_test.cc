@@ -58,7 +58,7 @@ TEST_F(ProgramsTest, TheDefaultSwarmGivesEachOfTheirCheckersCases) {
     const std::string_view id = sim::kCheckers[i].id;
     const std::string_view group = id.substr(0, id.find('.'));
     const bool theirs = group == "name" || group == "library" || group == "mirror" || (group == "dns" && HasDns());
-    EXPECT_GE(cases.judged[i], theirs || id == "operator.relocated" ? 1U : 0U) << id;
+    EXPECT_GE(cases.judged[i], theirs ? 1U : 0U) << id;
   }
 }
 

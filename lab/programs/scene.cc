@@ -236,7 +236,7 @@ void StartAndCancelCalls(Scene& scene, const std::string& file) {
 }
 
 // Returns the text under which FollowChanges hears an event.
-std::string HeardEventText(Event event, uint64_t generation) { return absl::StrCat(event, " at ", generation); }
+std::string HeardEventText(Event event, uint64_t changes) { return absl::StrCat(event, " after ", changes); }
 
 }  // namespace
 
@@ -288,8 +288,10 @@ void OpenWithRandomOptions(Scene& scene) {
   });
   burst.Then([&] { LockWithRandomOptions(scene, *handle, open); });
   burst.Then([&] { SetAclsByGeneration(scene, *handle); });
+  burst.Then([&] { burst.Succeeds("SetAcl", handle->SetAclAsync({.read = kEveryone})); });
   burst.Then([&] { CompareReadsWithCell(scene, *handle, open.contents); });
-  burst.Then([&] { burst.Succeeds("SetAcl", handle->SetAclAsync({.read = kEveryone, .write = kEveryone, .change = kNobody})); });
+  burst.Then([&] { burst.Succeeds("SetAcl", handle->SetAclAsync({.write = kEveryone, .change = kNobody})); });
+  burst.Then([&] { CompareReadsWithCell(scene, *handle, open.contents); });
   burst.Then([&] { burst.Fails("SetAcl", handle->SetAclAsync({.read = "x"}), "permission_denied"); });
 }
 
@@ -325,7 +327,10 @@ void FollowChanges(Scene& scene) {
   const std::string file = scene.top + "/d/f";
   const auto hear_file = [&scene](const auto& now) { scene.Hear("file", now.ok() ? now->contents : "gone"); };
   const auto hear_tree = [&scene](const auto& name, const auto& now) { scene.Hear(name, now ? now->contents : "gone"); };
-  const auto hear_event = [&scene](const Happening& now) { scene.Hear("event", HeardEventText(now.event, now.generation)); };
+  uint64_t& first_generation = *burst.Keep(uint64_t{0});
+  const auto hear_event = [&](const Happening& now) {
+    scene.Hear("event", HeardEventText(now.event, now.generation == 0 ? 0 : now.generation - first_generation));
+  };
   burst.Keep(scene.session.Follow(file, hear_file));
   burst.Keep(TreeCache(scene.session, scene.top, hear_tree));
 
@@ -340,12 +345,14 @@ void FollowChanges(Scene& scene) {
   scene.ThenHears({{"file", "1"}, {"d/f", "1"}});
 
   const std::string contents(scene.Draw(2), '2');  // "" or "2"
-  burst.Then(
-      [&, contents] { burst.Gives("Write", owner->WriteAsync(contents), [](uint64_t generation) { return generation == 2; }); });
-  scene.ThenHears({{"file", contents}, {"d/f", contents}, {"event", HeardEventText(kContentsChanged, /*generation=*/2)}});
+  burst.Then([&, contents] {
+    first_generation = owner->generation();
+    burst.Gives("Write", owner->WriteAsync(contents), [&](uint64_t generation) { return generation == owner->generation() + 1; });
+  });
+  scene.ThenHears({{"file", contents}, {"d/f", contents}, {"event", HeardEventText(kContentsChanged, /*changes=*/1)}});
 
   burst.Then([&] { owner.reset(); });
-  scene.ThenHears({{"file", "gone"}, {"d/f", "gone"}, {"event", HeardEventText(kRemoved, /*generation=*/0)}});
+  scene.ThenHears({{"file", "gone"}, {"d/f", "gone"}, {"event", HeardEventText(kRemoved, /*changes=*/0)}});
 }
 
 void RetryAfterDenial(Scene& scene) {

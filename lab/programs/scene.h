@@ -44,6 +44,8 @@ struct Scene {
   const sim::NodeHistory& history;
   // The scene's own directory, such as "/ls/local/calls/7". It does not exist at first.
   std::string top;
+  // The principals of all programs, as an ACL lists them.
+  std::string team;
   // Calls Program::AllowRetry, so that the pause of a keeper after a failure does not count as unfinished work.
   std::function<void()> allow_retry;
   // The latest text that each callback was told, by the callback's name.

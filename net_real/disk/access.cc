@@ -26,4 +26,13 @@ Failure AccessDenied(const std::string& directory, const std::string& file) {
   return failure;
 }
 
+std::optional<Failure> RefuseRootIn(const std::string& path) {
+  struct stat info {};
+  if (geteuid() != 0 || stat(path.c_str(), &info) != 0 || info.st_uid == 0) return std::nullopt;
+  return Failure{
+      kExitDirectory, "bad_directory",
+      absl::StrCat(path, " belongs to user ", info.st_uid, ", who could not use the files that root would create"),
+      absl::StrCat("run this as the owner, with \"sudo -u '#", info.st_uid, "'\", or chown the data directory to root")};
+}
+
 }  // namespace bramah::net_real

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <memory>
 #include <utility>
 
@@ -111,6 +112,10 @@ Directory::~Directory() {
 }
 
 std::optional<Failure> Directory::Open(const std::string& path) {
+  if (std::error_code error; !std::filesystem::exists(path, error)) {
+    const std::filesystem::path above = std::filesystem::weakly_canonical(std::filesystem::path(path) / "..", error);
+    if (std::optional<Failure> failure = RefuseRootIn(above)) return failure;
+  }
   if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return CannotUse(path, errno);
   Directory opened;
   opened.fd_ = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -124,6 +129,15 @@ std::optional<Failure> Directory::Open(const std::string& path) {
     return Failure{kExitDirectory, "bad_directory", path + " is a ZooKeeper data directory",
                    "convert it with 'bramah snapshot import', and pass another --dir"};
   }
+  struct stat vote {};
+  if (fstatat(opened.fd_, FileName({FileKind::kVote, 0}).c_str(), &vote, 0) == 0 && vote.st_nlink > 1) {
+    return Failure{kExitDirectory, "bad_directory",
+                   "the files of " + path + " have hard links, whose data a replica would change",
+                   "delete the other links, or copy the directory with 'cp -a'"};
+  }
+  // A directory of another user that already holds root's replica, such as a container's volume, stays usable.
+  const std::string owned = opened.files_.empty() ? path : path + "/" + FileName(opened.files_.front().id);
+  if (std::optional<Failure> failure = RefuseRootIn(owned)) return failure;
   // Whoever made an empty directory may have ended before it was durable.
   if (opened.files_.empty()) {
     if (const int error = SyncName(path, opened.fd_)) return CannotUse(path, error);
@@ -144,6 +158,14 @@ std::optional<Failure> Directory::OpenToRead(const std::string& path) {
   if (std::optional<Failure> failure = ListFiles(path, opened.fd_, &opened.files_)) return failure;
   *this = std::move(opened);
   return std::nullopt;
+}
+
+bool Directory::HasNote(const char* name) const { return faccessat(fd_, name, F_OK, 0) == 0; }
+
+void Directory::SetNote(const char* name, bool present) const {
+  if (HasNote(name) == present) return;
+  const bool changed = present ? mknodat(fd_, name, S_IFREG | 0600, 0) == 0 : unlinkat(fd_, name, 0) == 0;
+  if (changed) fsync(fd_);
 }
 
 bool Directory::IsOpenToOthers() const {

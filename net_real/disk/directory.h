@@ -13,6 +13,9 @@
 
 namespace bramah::net_real {
 
+// An empty file in a data directory: its replica has run in the TLS mode `require`, and does not start without TLS.
+inline constexpr char kRequiresTls[] = "requires-tls";
+
 class Directory {
  public:
   Directory() = default;
@@ -37,6 +40,10 @@ class Directory {
 
   // The files a replica may own, in order of id, as Open found them. Others are ignored, so an operator may leave notes.
   const std::vector<FileInfo>& List() const { return files_; }
+
+  // An empty file of that name, which the core does not know. SetNote does nothing if the disk refuses.
+  bool HasNote(const char* name) const;
+  void SetNote(const char* name, bool present) const;
 
   // Whether other users of this machine may do anything there; see OthersHaveAccess.
   bool IsOpenToOthers() const;

@@ -38,6 +38,7 @@ class ServerTls {
   // Finds out how a stream that was accepted speaks. `done` hears of those that may be used; the others are told why not.
   void Accept(asio::ip::tcp::socket socket, Handshakes::Done done, TlsFilter::End end = TlsFilter::End::kAccepts);
   const TlsIdentity& self() const { return directory_.current().self; }
+  TlsMode mode() const { return directory_.current().mode; }
   Handshakes* handshakes() { return &handshakes_; }
   // With what other replicas are dialled now; null: in plaintext.
   std::shared_ptr<SSL_CTX> DialContext() const;

@@ -26,8 +26,8 @@ operators: [ops]
 deadFor: 2m
 # 0: there is no port for ZooKeeper's clients.
 zookeeperPort: 0
-# With false, replicas share a node if there are too few.
-separateNodes: false
+# With false, replicas share a node if there are too few. The loss of that node can then be the loss of the cell.
+separateNodes: true
 clusterDomain: cluster.local
 # These are further options of `bramah server`, such as --lease=20s. Each replaces the chart's option of the same name.
 extraArgs: []

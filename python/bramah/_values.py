@@ -8,7 +8,7 @@ from bramah._native import FIELDS, Handle, lib
 
 
 class File(NamedTuple):
-    """A file's contents. The generation starts at 1 and increases with every write; the checksum is XXH3-64."""
+    """A file's contents. The generation increases with every write, and never repeats; the checksum is XXH3-64."""
     contents: bytes
     generation: int
     checksum: int

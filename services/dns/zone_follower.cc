@@ -27,7 +27,7 @@ absl::Status ZoneFollower::status() const {
 void ZoneFollower::OnSession(const std::shared_ptr<Session>& session) {
   restored_ = restored_ || (session_ != nullptr && cell_id_ != session->cell_id());
   cell_id_ = session->cell_id();
-  if (restored_) zone_.DropEarlierRecords();  // they may come from writes that the restore has undone
+  if (restored_) DropEarlierRecords(absl::ZeroDuration());  // they may come from writes that the restore has undone
   session_ = session;
   loaded_ = false;
   next_fresh_at_ = counted_at_ = steady_since_ = options_.now();
@@ -43,7 +43,20 @@ void ZoneFollower::OnChange(const std::string& path, const std::optional<TreeCac
   // A file with a bad line must not keep the records of a removed one, or of another history.
   if (std::exchange(instances_[path], node->instance) != node->instance || restored_) zone_.Remove(path);
   const std::vector<BadLine> problems = zone_.Put(path, node->contents);
-  if (!problems.empty()) options_.on_problems(path, problems);
+  if (problems.empty()) {
+    invalid_since_.erase(path);
+    return;
+  }
+  invalid_since_.emplace(path, options_.now());
+  options_.on_problems(path, problems);
+}
+
+void ZoneFollower::DropEarlierRecords(absl::Duration invalid_for) {
+  std::erase_if(invalid_since_, [&](const auto& file) {
+    const bool is_due = options_.now() - file.second >= invalid_for;
+    if (is_due) zone_.DropEarlierRecords(file.first);
+    return is_due;
+  });
 }
 
 // A missing top directory never catches up: it is taken for an accident, such as another cell at the same endpoints.
@@ -73,6 +86,7 @@ void ZoneFollower::Probe(Session& session, const std::string& directory, Probed 
 }
 
 void ZoneFollower::Tick() {
+  DropEarlierRecords(options_.stale_for);
   if (options_.now() - rechecked_at_ >= options_.recheck_acls) {
     rechecked_at_ = options_.now();
     tree_.RecheckAcls();

@@ -64,6 +64,8 @@ class ZoneFollower {
   absl::Duration Age() const { return options_.now() - fresh_at_; }
   void OnSession(const std::shared_ptr<Session>& session);
   void OnChange(const std::string& path, const std::optional<TreeCache::Node>& node);
+  // Of the files that have had bad lines for so long.
+  void DropEarlierRecords(absl::Duration invalid_for);
   void OnCaughtUp(const std::string& directory);
   void OnProbed(absl::Duration sent_at, const absl::StatusOr<Stat>& directory);
   // Whether a change that was known when the last probe counted is still being read [L10].
@@ -75,6 +77,7 @@ class ZoneFollower {
   Zone zone_;
   std::map<std::string, Removal> leaving_;     // removed paths that are still in the zone
   std::map<std::string, uint64_t> instances_;  // by path
+  std::map<std::string, absl::Duration> invalid_since_;  // by path, of the files that may still have earlier records
   std::shared_ptr<Session> session_;
   std::string cell_id_;    // of that session
   bool loaded_ = false;    // in this session

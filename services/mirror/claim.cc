@@ -25,16 +25,10 @@ void Claim::Begin(Next claimed) {
   Check([this] { settings().dry_run != nullptr ? CheckRight(claimed_) : OpenStatus(); });
 }
 
-// A handle keeps the rights with which it was opened. A mirror that has lost its right must leave the lock to another.
+// A holder keeps its lock when it loses its right, so such a mirror must leave the lock to another itself.
 void Claim::CheckRight(const Next& next) {
   CheckWritable(settings().target.path + kStatusSuffix,
                 [this, next](const absl::Status& denial) { denial.ok() ? next() : Fail(denial); });
-}
-
-void Claim::CheckRightWhileWaiting() {
-  settings().after(settings().rescan, WhileAlive([this] {
-                     if (!lock_.has_value()) CheckRight([this] { CheckRightWhileWaiting(); });
-                   }));
 }
 
 // A new node inherits the ACLs of its nearest ancestor.
@@ -123,7 +117,19 @@ void Claim::LookAtStatus(const Next& next) {
   }));
 }
 
+bool Claim::Exposes(const std::string& acl_of_copy) const { return acl_of_copy == kEveryone && found_.read_acl != kEveryone; }
+
+absl::Status Claim::OpenTarget(const std::string& name) const {
+  const std::string top = PathOf(settings().target);
+  return Refusal(
+      "open_target",
+      absl::StrCat("only '", found_.read_acl, "' may read ", found_.source, ", but everyone could read ",
+                   PathOf(settings().target, name)),
+      absl::StrCat(top_stat_.instance == 0 ? "create that directory, and " : "", "run 'bramah acl ", top, " --read NAME'"));
+}
+
 void Claim::Judge(std::optional<StatusFile> recorded, const Next& next) {
+  if (Exposes(found_.target_acl)) return Fail(OpenTarget(""), true);
   const bool starts = binding_.target_cell_id.empty();
   const std::string record = recorded.has_value() ? recorded->Text() : "";
   if (starts) binding_ = {found_, target().cell_id(), settings().adopt, record};
@@ -193,7 +199,6 @@ void Claim::Acquire(bool waits) {
   const LockOptions options{.timeout = waits ? absl::InfiniteDuration() : absl::ZeroDuration()};
   status_->AcquireAsync(options).Then(WhileAlive([this, waits](absl::StatusOr<Lock> lock) {
     if (!waits && Explain(lock.status()).word == "lock_conflict") {
-      CheckRightWhileWaiting();
       settings().on_standby();
       return Acquire(/*waits=*/true);
     }

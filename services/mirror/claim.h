@@ -39,6 +39,9 @@ class Claim final : public Task {
   // ---- once it is claimed
   // The name of the read ACL of the source's top.
   const std::string& read_acl() const { return found_.read_acl; }
+  // Whether a node of the copy with this read ACL would show a restricted source to everyone, and the refusal of such a node.
+  bool Exposes(const std::string& acl_of_copy) const;
+  absl::Status OpenTarget(const std::string& name) const;
   // Repeats all checks.
   void Recheck(const Next& next);
   // An empty Batch that takes effect only under this claim.
@@ -63,7 +66,6 @@ class Claim final : public Task {
 
   // Fails unless the principal may write the status file.
   void CheckRight(const Next& next);
-  void CheckRightWhileWaiting();
   void OpenStatus();
   void Acquire(bool waits);
   void TakeTop();

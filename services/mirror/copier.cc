@@ -87,7 +87,8 @@ void Copier::Finish(const Job& job) {
 void Copier::Watch(const Job& job) {
   const auto on_event = [this, directory = job.directory](const Happening& happening) {
     const auto found = directories_.find(directory);
-    if (happening.event == kRemoved && found != directories_.end()) found->second.watch.reset();
+    const bool has_ended = happening.event == kRemoved || happening.event == kAccessLost;
+    if (has_ended && found != directories_.end()) found->second.watch.reset();
     queue_.Push({.directory = directory, .urgent = true});
     Continue();
   };
@@ -164,6 +165,7 @@ void Copier::Compare(const Job& job, const Listing& wanted, const Listing& prese
       ++left_out;
       continue;
     }
+    if (copy != unmatched.end() && claim_.Exposes(copy->second->read_acl)) return Fail(claim_.OpenTarget(name), true);
     const bool replaces = copy != unmatched.end() && copy->second->directory != entry.directory;
     const bool missing = copy == unmatched.end() || replaces;
     const bool differs = missing || copy->second->checksum != entry.checksum || copy->second->size != entry.size;

@@ -106,7 +106,7 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"liveness.traffic", "without faults, a leader sends a follower little more than the follower is missing"},
     {"name.same_cell", "a process that a cell has served uses no other cell at its addresses"},
     {"name.latest_members", "a process learns the members, also through a proxy, and dials them, also in a later session"},
-    {"operator.relocated", "a replica that was started with new addresses for all members does not dial the recorded ones"},
+    {"operator.copy", "nothing that a copy of a cell does changes its running original"},
     {"library.leader", "SessionKeeper::Lead: one leader at a time, with rising fencing tokens and a loss between elections"},
     {"library.guard", "bramah lock: a command is dead before another one gets its lock"},
     {"library.order", "pipelined calls on a path take effect in order, and a call that is given up ends"},
@@ -123,6 +123,7 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"resource.log_lag", "entries that wait are written whenever the disk works"},
     {"name.last_address", "whatever the resolver does, every second dial of a name goes to the address where it was reached"},
     {"state.model", "each entry and each read gives what a second implementation of the cell gives, also after a snapshot"},
+    {"cell.generation", "a generation never names two states of one path, also across removals and restores"},
 };
 inline constexpr size_t kCheckerCount = std::size(kCheckers);
 

@@ -16,6 +16,7 @@
 #include "sim/check/data/cache_checker.h"
 #include "sim/check/data/ephemeral_checker.h"
 #include "sim/check/data/event_checker.h"
+#include "sim/check/data/generation_checker.h"
 #include "sim/check/data/history_checker.h"
 #include "sim/check/data/reply_checker.h"
 #include "sim/check/data/stale_checker.h"
@@ -133,6 +134,7 @@ struct Checkers::State {
   std::vector<SpareDisk> disks;  // by id - 1
   std::vector<LocalClock> client_clocks;  // as they run now
 
+  GenerationChecker generations{&reporter};
   uint32_t incarnation = 1;
   std::set<uint32_t> forks;  // incarnations that were forked when a restore replaced them
   uint64_t steps = 0;
@@ -229,10 +231,19 @@ void Checkers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
     present.handle_states.Applied(change);
     present.acls.AfterChange(entry.at, change, cell);
   }
+  present.acls.AfterEntry(entry, cell);
+  if (entry.event.effect) state_->generations.AfterEntry(entry.at, entry.command, cell);
+  for (HistoryChecker& history : state_->histories) history.AfterEntry(cell.last(), cell.generation_floor());
   present.handle_states.AfterEntry(entry.at, cell);
   present.ephemerals.AfterEntry(entry, cell);
   present.delays.LookAtPending(entry.at, cell.time(), cell.delays());
-  if (std::none_of(entry.changes.begin(), entry.changes.end(), LockChecker::MayChangeLocks)) return;
+  const auto may_change_locks = [&cell](const CoreEvent& change) {
+    // A wait that loses its right leaves the queue, and those behind it may be granted.
+    const bool may_withdraw = change.command == v1::SET_ACL || change.command == v1::SET_FEATURES ||
+                              (Is(change.command, Fact::kSetsContents) && cell.Exists("/acl"));
+    return LockChecker::MayChangeLocks(change) || (change.effect && may_withdraw);
+  };
+  if (std::ranges::none_of(entry.changes, may_change_locks)) return;
   const std::vector<cell::LockView> held = cell.HeldLocks();
   present.locks.CheckLocks(entry.at, entry.replica, held, &cell);
   present.fifo.Look(entry.at, cell, held);

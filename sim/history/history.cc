@@ -77,7 +77,7 @@ void History::MayBeFoundedWith(const std::string& path) {
   Add(path, creation);
 }
 
-// As if a client c0 had made each generation.
+// As if a client c0 had created it.
 void History::Inherit(const std::string& path, const v1::Outcome& node) {
   Operation made;
   made.instance = node.instance();
@@ -85,10 +85,9 @@ void History::Inherit(const std::string& path, const v1::Outcome& node) {
   made.SetContents(ContentsOf(node.contents()));
   made.called = ++events_;
   made.answered = ++events_;
-  for (made.generation = 1; made.generation <= node.content_generation() && path != "/"; ++made.generation) {
-    made.kind = made.generation == 1 ? Operation::kCreate : Operation::kWrite;
-    Add(path, made);
-  }
+  made.kind = Operation::kCreate;
+  made.generation = 1;
+  if (path != "/") Add(path, made);
   book_.Inherit(path, node, made.called, made.answered);
 }
 
@@ -141,7 +140,8 @@ std::optional<std::string> History::Answered(uint32_t client, CallId call, const
   const std::optional<Pending> asked = pending_.Take(client, call);
   if (!asked.has_value()) return absl::StrCat("c", client, " call ", call.value(), " was answered twice, or never issued");
   const Pending& pending = *asked;
-  if (OutcomeUnknown(outcome.code())) {
+  const bool may_have_waited = pending.kind == v1::ACQUIRE && outcome.code() == v1::PERMISSION_DENIED;
+  if (OutcomeUnknown(outcome.code()) || may_have_waited) {
     Unknown(client, call, pending);
     return std::nullopt;
   }

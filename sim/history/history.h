@@ -73,7 +73,8 @@ class History {
 
   // The founding of the cell, which is no call, may create this node. Call it before the first Called.
   void MayBeFoundedWith(const std::string& path);
-  // The cell was restored with this node, as GET_CONTENTS with a stat or GET_STAT describes it. Before any call on its name.
+  // The cell was restored with this node, at generation 1, as GET_CONTENTS with a stat or GET_STAT describes it. Before any call
+  // on its name.
   void Inherit(const std::string& path, const v1::Outcome& node);
   void Called(uint32_t client, CallId call, const v1::Command& command, std::string_view path);
   // Returns what is wrong with an answer that does not fit its question, nothing if it may be right [history.reply].
@@ -83,6 +84,11 @@ class History {
   // The end: what was never answered stays unknown. Call it once, before operations().
   void Close();
 
+  // The node that the client has opened with this handle; 0 if it has not been told.
+  uint64_t InstanceOf(uint32_t client, HandleId handle) const {
+    const Opening* const opened = opened_.Find(client, handle);
+    return opened == nullptr ? 0 : opened->instance;
+  }
   const ByPath& operations() const { return operations_; }
   const RemarksByPath& remarks() const { return book_.remarks(); }
   // Values of writes that were refused, rising: nobody may ever see them.

@@ -77,7 +77,8 @@ void AddIdleFields(const v1::Program& program, const IdleFieldList& idle) {
 void AddIdleFields(const v1::Fault& fault, const IdleFieldList& idle) {
   using Fault = v1::Fault;
   constexpr Fault::Kind kWithAmount[] = {Fault::NO_SPACE,   Fault::BIT_FLIP, Fault::FREEZE_CLOCK, Fault::FAST_CLOCK,
-                                         Fault::SLOW_CLOCK, Fault::MOVE,     Fault::RESTORE,      Fault::RESOLVER};
+                                         Fault::SLOW_CLOCK, Fault::MOVE,     Fault::RESTORE,      Fault::RESOLVER,
+                                         Fault::START_COPY};
   const bool takes_amount = IsDelay(fault.kind()) || absl::c_linear_search(kWithAmount, fault.kind());
   idle.Add(fault.amount() != 0, "amount", takes_amount,
            "a kind that takes an amount, such as SLOW_LINK; 'for' is a fault's length");

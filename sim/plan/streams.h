@@ -67,6 +67,7 @@ enum class Stream : uint64_t {
   kBitFlip = 90,      // entity: process, ordinal: the fault's amount
   kSuperLogin = 62,   // whether ZooKeeper clients can log in as a superuser
   kLoop = 63,         // entity: client << 32 | operation, ordinal: time of the round
+  kCopies = 91,       // entity: time of a look
 };
 
 [[nodiscard]] constexpr uint64_t Draw(uint64_t seed, Stream stream, uint64_t entity, uint64_t ordinal) {

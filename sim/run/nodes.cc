@@ -55,6 +55,28 @@ proxy::ProxyConfig MakeProxyConfig(const v1::Plan& plan, uint32_t number) {
   return config;
 }
 
+// A copy that keeps its original's address is taken for that replica if the original does not answer there. The manual states
+// this limit, so such a copy gets no more input.
+class CopyAtOriginal : public ServerNode {
+ public:
+  using ServerNode::ServerNode;
+  void StepFollowed(Time now, const Input& input, Effects& out) override { Step(now, input, out); }
+  void Step(Time now, const Input& input, Effects& out) override {
+    const auto* const up = std::get_if<ConnUp>(&input);
+    const bool is_dialled = ConnOf(input).value() % 2 == 1;
+    const bool ends_dial = is_dialled && (up != nullptr || std::holds_alternative<ConnDown>(input));
+    if (ends_dial && !answered_) {
+      answered_ = up != nullptr && up->peer->disk_low() == server().Status(now).disk_low();
+      spared_ = spared_ || !answered_;
+    }
+    if (!spared_) ServerNode::Step(now, input, out);
+  }
+
+ private:
+  bool answered_ = false;
+  bool spared_ = false;
+};
+
 }  // namespace
 
 bool ClientNode::StepProxy(Time now, const Input& input, Effects& out) {
@@ -120,7 +142,7 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   for (const v1::Release& release : plan.release()) {
     if (release.process() == EndpointOf(self.value())) config.features = kBaseline;
   }
-  config.founding.with_all = plan.pods();
+  config.founding.with_all = FoundsWithAll(plan);
   if (plan.pods() && self.value() < plan.replicas()) {
     config.dialling.slot = (self.value() - 1) % founders + 1;
     config.dialling.stride = founders;
@@ -208,7 +230,7 @@ Nodes::Nodes(const v1::Plan& plan) {
   for (uint32_t number = 1; number <= plan.proxies(); ++number) proxies_.push_back(MakeProxyConfig(plan, number));
   for (uint32_t number = 1; number <= plan.clients(); ++number) clients_.push_back(MakeClientConfig(plan, number));
   for (uint32_t id = 1; id <= plan.replicas(); ++id) servers_.push_back(MakeServerConfig(plan, ReplicaId(id)));
-  if (HasCopy(plan)) others_ = servers_;
+  if (HasCopy(plan)) copies_.resize(servers_.size());
   const v1::Fault* const drill = DrillOf(plan);
   if (drill == nullptr) return;
   // To a process that only greets it, a cell that was founded in a later incarnation is like a restored one.
@@ -225,6 +247,10 @@ Nodes::Nodes(const v1::Plan& plan) {
 
 std::unique_ptr<Node> Nodes::Make(ProcessId process, BackupClient::Done backed_up, const ZkClientConfig* zookeeper) const {
   const size_t strangers = servers_.size() + clients_.size();
+  if (process >= strangers && !copies_.empty()) {
+    const Copy& copy = copies_[process - strangers];
+    return copy.keeps_address ? std::make_unique<CopyAtOriginal>(&copy.config) : std::make_unique<ServerNode>(&copy.config);
+  }
   if (process >= strangers) return std::make_unique<ServerNode>(&(others_.empty() ? servers_ : others_)[process - strangers]);
   if (process < servers_.size()) return std::make_unique<ServerNode>(&servers_[process]);
   const size_t client = process - servers_.size();

@@ -87,6 +87,11 @@ client::ClientConfig MakeClientConfig(const v1::Plan& plan, uint32_t number);
 // Owns the configurations, which nodes refer to, and makes the nodes.
 class Nodes {
  public:
+  struct Copy {
+    replica::ServerConfig config;
+    bool keeps_address = false;  // its list has it where its original is
+  };
+
   explicit Nodes(const v1::Plan& plan);
   // `backed_up`, `zookeeper`: for a client.
   std::unique_ptr<Node> Make(ProcessId process, BackupClient::Done backed_up = nullptr,
@@ -94,13 +99,14 @@ class Nodes {
   // What the replica is started with. It may be changed only while the replica is down.
   replica::ServerConfig& ConfigOf(ProcessId replica) { return servers_[replica]; }
   // What the copy of the replica is started with. It may be changed only while that copy is down.
-  replica::ServerConfig& ConfigOfCopy(ProcessId replica) { return others_[replica]; }
+  Copy& CopyOf(ProcessId replica) { return copies_[replica]; }
   // REQUIRES: a client.
   const std::string& PrincipalOf(ProcessId process) const { return clients_[process - servers_.size()].principal; }
 
  private:
   std::vector<replica::ServerConfig> servers_;
-  std::vector<replica::ServerConfig> others_;  // of the other cell, if that is a restore drill or a copy
+  std::vector<replica::ServerConfig> others_;  // of the other cell, if that is a restore drill
+  std::vector<Copy> copies_;
   std::vector<client::ClientConfig> clients_;
   std::vector<proxy::ProxyConfig> proxies_;  // of the first clients
 };

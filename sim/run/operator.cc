@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/raft/members.h"
 #include "core/storage/inspection.h"
 #include "sim/base/releases.h"
 #include "sim/plan/plan.h"
@@ -72,13 +73,10 @@ void Operator::Act(const v1::Fault& fault, ProcessId replica) {
   if (fault.kind() == v1::Fault::EMPTY_DIRECTORY) return EmptyDirectory(replica, fault.for_ns());
   if (fault.kind() == v1::Fault::COPY_DIRECTORY) copies_[replica] = FilesOf(replica);
   if (fault.kind() == v1::Fault::ROLL_BACK) Lose(replica, fault.for_ns(), copies_[replica], Mistake::kOlderCopy);
-  if (fault.kind() == v1::Fault::MOVE) {
-    moved_ = true;
-    world_.SetEndpoint(replica, EndpointOf(replica + 1, /*moved=*/true));
-    if (fault.amount() != 0) return world_.Restart(replica, fault.for_ns());
-    Readdress(replica, fault.for_ns());
+  if (fault.kind() == v1::Fault::MOVE) Move(fault, replica);
+  if (fault.kind() == v1::Fault::START_COPY && !world_.GoneForGood(replica) && !world_.EndpointAt(replica).empty()) {
+    started_copies_.Start(fault, replica, DiskWith(FilesOf(replica)), /*has_log=*/!IsEmpty(replica));
   }
-  if (fault.kind() == v1::Fault::START_COPY) StartCopy(replica, fault.for_ns());
   if (fault.kind() == v1::Fault::RESTORE) {
     backup::Backup from;
     BRAMAH_CHECK(!backup::Read(backups_[fault.amount() % backups_.size()], from).has_value());
@@ -91,41 +89,50 @@ void Operator::Upgrade(ProcessId replica, Duration down_for) {
   nodes_.ConfigOf(replica).features = kSimulatedFeatures;
 }
 
-void Operator::Readdress(ProcessId replica, Duration down_for) {
-  world_.Restart(replica, down_for);
-  for (v1::Member& member : *nodes_.ConfigOf(replica).bootstrap.mutable_members())
-    member.set_endpoint(world_.EndpointAt(member.id() - 1));
-}
-
-// The copy of "r2m" is at "s2m". Pods keep their list, and other copies get one with every id that the cell may have.
-void Operator::StartCopy(ProcessId replica, Duration after) {
-  if (world_.GoneForGood(replica) || world_.EndpointAt(replica).empty()) return;
-  const auto copy_of = [](const std::string& endpoint) { return endpoint.empty() ? kDeadAddress : "s" + endpoint.substr(1); };
-  const ProcessId copy = world_.processes() + replica;
-  world_.Restart(copy, after);
-  world_.Restart(copy, kNever);
-  replica::ServerConfig& config = nodes_.ConfigOfCopy(replica);
-  config = nodes_.ConfigOf(replica);
-  if (!plan_.pods()) config.bootstrap.clear_members();
-  if (config.dialling.slot == 0) config.dialling.listed = ListOfMembers(world_.replicas());
-  for (v1::Configuration* const list : {&config.bootstrap, &config.dialling.listed}) {
-    for (v1::Member& member : *list->mutable_members()) {
-      member.set_endpoint(copy_of(config.dialling.slot != 0 ? member.endpoint() : world_.EndpointAt(member.id() - 1)));
-    }
+// Replicas that move at the same instant get the same list.
+void Operator::Move(const v1::Fault& fault, ProcessId replica) {
+  moves_.push_back({replica, world_.now(), /*by_list=*/fault.amount() == 0});
+  for (ProcessId founder = 0; founder < FoundersOf(plan_); ++founder) moved_early_ = moved_early_ || IsEmpty(founder);
+  world_.SetEndpoint(replica, EndpointOf(replica + 1, /*moved=*/true));
+  world_.Restart(replica, fault.for_ns());
+  for (const Moved& move : moves_) {
+    if (move.at != world_.now() || !move.by_list) continue;
+    for (v1::Member& member : *nodes_.ConfigOf(move.replica).bootstrap.mutable_members())
+      member.set_endpoint(world_.EndpointAt(member.id() - 1));
   }
-  if (!config.dialling.listen.empty()) config.dialling.listen = copy_of(world_.EndpointAt(replica));
-  world_.ReplaceDisk(copy, DiskWith(FilesOf(replica)), /*lost=*/false);
-  world_.SetEndpoint(copy, copy_of(world_.EndpointAt(replica)));
-  world_.Revive(copy);
 }
 
-void Operator::CompleteListOfMembers(ProcessId replica) {
-  v1::Configuration& given = nodes_.ConfigOf(replica).bootstrap;
+// The manual moves either all members at once, by their lists, or one at a time, which the cell has to record.
+bool Operator::MovedByManual() const {
   const auto& members = checkers_.members().members();
-  const auto is_self = [replica](const v1::Member& member) { return member.id() == replica + 1; };
-  if (std::none_of(members.begin(), members.end(), is_self) || IsEmpty(replica)) return;
-  for (const v1::Member& member : members) {
-    if (std::ranges::count(given.members(), member.id(), &v1::Member::id) == 0) given.add_members()->set_id(member.id());
+  const auto is_gone = [this](const v1::Member& member) { return world_.GoneForGood(member.id() - 1); };
+  if (moved_early_ || std::ranges::any_of(members, is_gone)) return false;
+  const auto has_moved_with_first = [this](const v1::Member& member) {
+    return std::ranges::any_of(moves_, [&](const Moved& move) {
+      return move.replica + 1 == member.id() && move.by_list && move.at == moves_.front().at;
+    });
+  };
+  if (std::ssize(moves_) == members.size() && std::ranges::all_of(members, has_moved_with_first)) return true;
+  const v1::Member* const recorded = raft::FindMember(checkers_.members(), ReplicaId(moves_.front().replica + 1));
+  return moves_.size() == 1 && recorded != nullptr && recorded->endpoint() == world_.EndpointAt(moves_.front().replica);
+}
+
+// Whatever the logs and the lists say, all replicas take the site of a list whose endpoints are all new.
+void Operator::MoveAll() {
+  world_.Note("the operator moves the whole cell");
+  v1::Configuration list = ListOfMembers(world_.replicas());
+  for (v1::Member& member : *list.mutable_members()) {
+    const ProcessId replica = member.id() - 1;
+    member.set_endpoint(world_.EndpointAt(replica) + kMovedAgain);
+    if (world_.GoneForGood(replica)) continue;
+    world_.SetEndpoint(replica, member.endpoint());
+    world_.Restart(replica, 0);
+  }
+  for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
+    replica::ServerConfig& config = nodes_.ConfigOf(replica);
+    config.dialling.listed = list;
+    for (v1::Member& member : *config.bootstrap.mutable_members()) member = list.members(static_cast<int>(member.id() - 1));
+    if (!IsEmpty(replica)) config.bootstrap.clear_members();
   }
 }
 
@@ -169,13 +176,11 @@ void Operator::GiveWrongMembers(const v1::Fault& fault, ProcessId replica) {
 
 void Operator::Finish() {
   pods_.End();
+  started_copies_.End();
+  if (!moves_.empty() && !MovedByManual()) MoveAll();
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
     if (world_.GoneForGood(replica)) continue;
     if (nodes_.ConfigOf(replica).features != kSimulatedFeatures) Upgrade(replica, 0);
-    if (moved_) {
-      CompleteListOfMembers(replica);
-      Readdress(replica, 0);
-    }
     if (!misconfigured_.contains(replica)) continue;
     world_.Restart(replica, 0);
     nodes_.ConfigOf(replica) = MakeServerConfig(plan_, ReplicaId(replica + 1));
@@ -187,7 +192,9 @@ void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration a
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
     if (replica < founder || (replica > founder && !IsEmpty(replica))) world_.Restart(replica, kNever);
   }
-  backup::Founder chosen = backup::NextFounder(from, restored_);
+  // Years pass on the wall clock between two restores, so that each cell has positions with high bits of its own.
+  const uint64_t clock_us = ((uint64_t{++restores_} + 1) << cell::kIndexBits) + from.meta.index.value();
+  backup::Founder chosen = *backup::NextFounder(from, clock_us);
   chosen.cell = "local";
   chosen.id = ReplicaId(founder + 1);
   chosen.endpoint = plan_.pods() ? EndpointOf(1) : world_.EndpointAt(founder);  // Clients know only the pods.
@@ -200,7 +207,6 @@ void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration a
   opening_wait_ = at_most(chosen.wait);
   zookeeper_opening_wait_ = at_most(chosen.wait == 0 ? 0 : chosen.wait + zookeeper_later);
   opens_at_ = world_.now() + down_for + zookeeper_opening_wait_;
-  restored_.push_back(chosen.incarnation);
   world_.Restart(founder, down_for);
   if (plan_.pods()) world_.SetEndpoint(founder, chosen.endpoint);
   checkers_.MistakeMade(founder, Mistake::kNone);
@@ -248,7 +254,7 @@ bool Operator::NeedsRestore() const {
 bool Operator::RestoreFromDirectory() {
   std::optional<backup::Backup> best;
   const auto rank = [](const backup::Backup& of) {
-    return std::tuple(of.configuration.incarnation(), of.meta.term, of.meta.index);
+    return std::tuple(of.configuration.origin(), of.meta.term, of.meta.index);
   };
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
     backup::Backup found;

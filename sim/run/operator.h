@@ -11,6 +11,7 @@
 #include "core/backup/backup.h"
 #include "sim/check/operator/mistake_checker.h"
 #include "sim/plan/plan.pb.h"
+#include "sim/run/copies.h"
 #include "sim/run/nodes.h"
 #include "sim/run/pods.h"
 #include "sim/world/world.h"
@@ -27,6 +28,8 @@ class Operator {
           Retire(replica);
         }) {}
 
+  Copies& copies() { return started_copies_; }
+  const Copies& copies() const { return started_copies_; }
   Pods& pods() { return pods_; }
   const Pods& pods() const { return pods_; }
 
@@ -36,7 +39,8 @@ class Operator {
   std::string_view WhyNot(const v1::Fault& fault, ProcessId replica);
   // Keeps a backup file for a later restore.
   void Keep(const std::string& file) { backups_.push_back(file); }
-  // When faults end: completes upgrades, corrects member lists, and gives all founders the present endpoints.
+  // When faults end: completes upgrades and corrects member lists. If replicas were moved in a way that the manual does not
+  // allow, moves the whole cell.
   void Finish();
 
   // Whether a mistake was made.
@@ -60,13 +64,16 @@ class Operator {
 
  private:
   using Files = std::map<FileId, std::string>;
+  struct Moved {
+    ProcessId replica;
+    Time at;
+    bool by_list;  // false: only its --listen has changed
+  };
 
   void Upgrade(ProcessId replica, Duration down_for);
-  void Readdress(ProcessId replica, Duration down_for);
-  // Starts the stranger of the replica's number on a copy of its directory, once the time `after` has passed.
-  void StartCopy(ProcessId replica, Duration after);
-  // Adds the members that have joined to the --members of a member, as the manual demands after a move of all.
-  void CompleteListOfMembers(ProcessId replica);
+  void Move(const v1::Fault& fault, ProcessId replica);
+  bool MovedByManual() const;
+  void MoveAll();
   void Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after);
   void Lose(ProcessId replica, Duration down_for, const Files& files, MistakeChecker::Mistake mistake);
   void EmptyDirectory(ProcessId replica, Duration down_for);
@@ -81,11 +88,13 @@ class Operator {
   Nodes& nodes_;
   OperatorCheckers& checkers_;
   Pods pods_;
+  Copies started_copies_{world_, nodes_};
   std::vector<std::string> backups_;
-  std::vector<uint32_t> restored_;  // their incarnations, as recorded beside the backups
+  uint32_t restores_ = 0;
   std::map<ProcessId, Files> copies_;
   std::set<ProcessId> misconfigured_;
-  bool moved_ = false;
+  std::vector<Moved> moves_;
+  bool moved_early_ = false;  // while a founder had no log
   bool erred_ = false;
   Time opens_at_ = 0;
   Duration opening_wait_ = 0;

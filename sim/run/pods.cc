@@ -101,7 +101,7 @@ void Pods::Decide(Pod& pod, const std::optional<v1::StatusReply>& own) {
 std::optional<uint32_t> Pods::ChooseAfterHalt(const Pod& pod, const v1::StatusReply& answer) {
   const uint32_t present_id = pod.process + 1;
   std::optional<uint32_t> id;
-  for (uint8_t number = 0; number <= static_cast<uint8_t>(HaltReason::kStaleDirectory); ++number) {
+  for (uint8_t number = 0; number <= static_cast<uint8_t>(HaltReason::kOriginalRuns); ++number) {
     const auto why = static_cast<HaltReason>(number);
     const std::optional<uint32_t> chosen = admin::PlanRejoinAfterHalt(pod.slot, present_id, why, answer);
     checkers_.RejoinPlannedAfterHalt(world_.now(), present_id, why, answer, chosen);

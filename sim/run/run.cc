@@ -103,9 +103,12 @@ class Run : public Observer {
   void Tell(Time at, Render&& render) {
     if (options_.timeline != nullptr) options_.timeline(at, render());
   }
-  Time LookDue() const { return std::min({liveness_.due(), expectations_.due(), operator_.pods().due(), options_.stop_at}); }
+  Time LookDue() const {
+    return std::min({liveness_.due(), expectations_.due(), operator_.pods().due(), operator_.copies().due(), options_.stop_at});
+  }
   void Look() {
     if (operator_.pods().due() <= world_.now()) operator_.pods().Look();
+    if (operator_.copies().due() <= world_.now()) operator_.copies().Look();
     if (liveness_.due() <= world_.now()) liveness_.Look();
     if (expectations_.due() <= world_.now()) expectations_.Look();
     if (options_.stop_at <= world_.now()) group_.Stop();

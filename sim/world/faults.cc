@@ -236,8 +236,8 @@ void World::StrikeProcess(const Strike& strike, Host& host) {
     case v1::Fault::BIT_FLIP: {
       const bool founded =
           std::any_of(hosts_.begin(), hosts_.begin() + replicas_, [](const auto& each) { return each->once.committed; });
-      if (plan_.pods() && !founded && !plan_.full_strength())
-        return Notify(&Observer::Weakened, "BIT_FLIP spared " + host.name + ", because pods need every founder to found a cell");
+      if (FoundsWithAll(plan_) && !founded && !plan_.full_strength())
+        return Notify(&Observer::Weakened, "BIT_FLIP spared " + host.name + ", because the cell needs every founder");
       const FileKind kind = fault.file() == v1::Fault::LOG_FILE ? FileKind::kSegment : FileKind::kSnapshot;
       const std::optional<FileKind> aim = fault.file() == v1::Fault::ANY_FILE ? std::nullopt : std::optional(kind);
       const uint64_t draw = Draw(plan_.seed(), Stream::kBitFlip, host.id, fault.amount());
@@ -263,8 +263,7 @@ void World::StrikeProcess(const Strike& strike, Host& host) {
       host.rate.slew_ppm = SlewOf(fault);
       return SetClock(host, 0);
     case v1::Fault::TRANSFER:
-      if (host.node != nullptr && !host.paused) Step(host, TransferLeadership(), 0);
-      return;
+      return Feed(host.id, TransferLeadership());
     case v1::Fault::UPGRADE:
     case v1::Fault::MOVE:
     case v1::Fault::COPY_DIRECTORY:

@@ -16,7 +16,7 @@ ROOT = Path(__file__).resolve().parents[2]
 CHART = ROOT / "packaging/helm"
 VOLUMES = Path("/var/lib/volumes")
 SECRETS = "--set replicaSecret=demo-replica --set operatorSecret=demo-ops"
-INSTALL = f"helm install demo {CHART} {SECRETS}"
+INSTALL = f"helm install demo {CHART} {SECRETS} --set separateNodes=false"  # The cluster has one node.
 UPGRADE = f"helm upgrade demo {CHART} --reuse-values"
 PODS = "app.kubernetes.io/instance=demo"
 LOCK = "/ls/local/primary"

@@ -41,7 +41,8 @@ class Clients(CellCase):
     def restore(self, backup):
         """Starts a cell of one replica from the backup; returns its ZooKeeper host."""
         endpoint, host = (f"127.0.0.1:{free_port()}" for _ in range(2))
-        said = self.bramah("snapshot", "restore", backup, "--dir", self.folder / "restored", "--listen", endpoint, "--at-once")
+        said = self.bramah("snapshot", "restore", backup, "--dir", self.folder / "restored", "--listen", endpoint, "--at-once",
+                           "--cell", "drill")
         command = shlex.split(re.search(r"^ +bramah (server .*)", said.stdout, re.MULTILINE)[1])
         self.spawn("restored", [BRAMAH, *command, "--zookeeper", host])
         self.until("the restored cell serves", lambda: "Mode: " in word(host, "srvr"))

@@ -81,6 +81,8 @@ const char* RemedyOfWriteError(int error) {
 
 }  // namespace
 
+std::string OutputFile::PartPath() const { return PartOf(replaced_); }
+
 OutputFile::~OutputFile() {
   if (fd_ < 0) return;
   if (!replaced_.empty()) unlink(PartOf(replaced_).c_str());
@@ -93,8 +95,12 @@ Failure OutputFile::Unwritable(int error) const {
           RemedyOfWriteError(error)};
 }
 
-std::optional<Failure> OutputFile::TakeStandardOutput() {
+// A shell creates the file of a redirection by its umask.
+std::optional<Failure> OutputFile::TakeStandardOutput(mode_t mode) {
   if (std::fflush(stdout) != 0) return Unwritable(errno);
+  struct stat status {};
+  const bool is_file = mode != kModeByUmask && fstat(STDOUT_FILENO, &status) == 0 && S_ISREG(status.st_mode);
+  if (is_file) static_cast<void>(fchmod(STDOUT_FILENO, status.st_mode & mode));
   fd_ = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0);  // NOLINT(*-vararg)
   if (fd_ < 0 || dup2(STDERR_FILENO, STDOUT_FILENO) < 0) return Unwritable(errno);
   return std::nullopt;
@@ -102,18 +108,18 @@ std::optional<Failure> OutputFile::TakeStandardOutput() {
 
 std::optional<Failure> OutputFile::OpenInPlace(const std::string& path, bool append) {
   path_ = path;
-  if (path == "-") return TakeStandardOutput();
+  if (path == "-") return TakeStandardOutput(kModeByUmask);
   fd_ = OpenDescriptor(path, O_WRONLY | O_CREAT | (append ? O_APPEND : O_TRUNC), kModeByUmask);
   return fd_ < 0 ? std::optional(Unwritable(errno)) : std::nullopt;
 }
 
 std::optional<Failure> OutputFile::OpenToReplace(const std::string& path, mode_t mode) {
   path_ = path;
-  if (path == "-") return TakeStandardOutput();
+  if (path == "-") return TakeStandardOutput(mode);
   struct stat status {};
   const bool exists = stat(path.c_str(), &status) == 0;
   if (!exists && (errno != ENOENT || path.empty())) return Unwritable(errno);
-  if (exists && IsStandardOutput(status)) return TakeStandardOutput();
+  if (exists && IsStandardOutput(status)) return TakeStandardOutput(mode);
   std::filesystem::path real = path;
   if (auto failure = FollowOwnLinks(real)) return failure;
   // A link in /proc may lead to a file that has no name.

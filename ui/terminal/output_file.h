@@ -40,9 +40,11 @@ class OutputFile {
   std::optional<net_real::Failure> Write(std::string_view bytes);
   // Makes the file durable under its name, and closes it.
   std::optional<net_real::Failure> Finish();
+  // Where an unfinished replacement is.
+  std::string PartPath() const;
 
  private:
-  std::optional<net_real::Failure> TakeStandardOutput();
+  std::optional<net_real::Failure> TakeStandardOutput(mode_t mode);
   std::optional<net_real::Failure> OpenPart(mode_t mode);
   net_real::Failure Unwritable(int error) const;
 

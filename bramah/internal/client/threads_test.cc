@@ -105,7 +105,7 @@ TEST_F(LibraryThreadsTest, NoCallbackRunsAfterItsSubscriptionWasDestroyedOnAnoth
         for (int write = 0; write <= i % 4; ++write) ASSERT_TRUE(session.Write("/ls/local/f", "x").ok());
       }
       const int at_the_end = std::exchange(told, 0);
-      ASSERT_TRUE(session.RemoveIf("/ls/local/f", 1 + i % 4).ok());
+      ASSERT_TRUE(session.RemoveIf("/ls/local/f", session.GetStat("/ls/local/f")->generation).ok());
       EXPECT_EQ(told, 0) << "after " << at_the_end;
     }
   }

@@ -76,6 +76,7 @@ absl::Status MixedCells(const client::ClientView& view) {
   for (const client::EndpointCell& endpoint : endpoints) {
     if (endpoint.cell.empty()) continue;
     const auto same = std::find_if(cells.begin(), cells.end(), [&](const Group& group) {
+      if (group.first.site.has_value() && endpoint.site.has_value() && group.first.site != endpoint.site) return false;
       return group.first.cell == endpoint.cell && (endpoint.cell_id == 0 || group.first.cell_id == endpoint.cell_id);
     });
     if (same == cells.end()) {
@@ -88,6 +89,7 @@ absl::Status MixedCells(const client::ClientView& view) {
   for (const Group& group : cells) {
     absl::StrAppend(&cause, &group == &cells.front() ? " " : ", ", group.endpoints, " to '", group.first.cell, "'");
     if (group.first.cell_id != 0) absl::StrAppend(&cause, " (id ", absl::Hex(group.first.cell_id, absl::kZeroPad16), ")");
+    if (group.first.site.value_or(0) != 0) absl::StrAppend(&cause, " (moved or copied)");
   }
   return StatusWith(absl::StatusCode::kInvalidArgument, "mixed_cells", cause, "pass the endpoints of one cell");
 }

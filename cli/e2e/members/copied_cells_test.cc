@@ -59,7 +59,7 @@ class CopiedCellsTest : public ServersTest {
     for (const int id : {1, 2, 3}) {
       std::filesystem::copy(DirectoryOf(original_, id), DirectoryOf(copy_, id));
       Start(original_, id, {"--members", original_.Members()});
-      Start(copy_, id, {"--members", copy_.Members()});
+      if (copy_.at.contains(id)) Start(copy_, id, {"--members", copy_.Members()});
     }
     Must(copy_.Endpoints(), {"put", "/ls/demo/f", "copy"});
   }
@@ -77,11 +77,14 @@ class CopiedCellsTest : public ServersTest {
   Cell copy_{"copy"};
 };
 
-TEST_F(CopiedCellsTest, ACopyStaysApartWhileItsMovesAreRecorded) {
+TEST_F(CopiedCellsTest, ACopyRecordsItsAddressesAndStaysApart) {
   StartCopy();
   ExpectApart();
-  EXPECT_THAT(Run({"status", "--endpoints", copy_.Endpoints()}).out, testing::HasSubstr("bramah members move 1=" + copy_.at[1]));
-  Must(copy_.Endpoints(), {"members", "move", "1=" + copy_.at[1]});
+  EXPECT_THAT(Run({"cat", "/ls/demo/f", "--endpoints", original_.at[1] + "," + copy_.at[1]}).err,
+              testing::HasSubstr("mixed_cells"));
+  Must(copy_.Endpoints(), {"members", "move", "2=" + original_.at[2]});
+  Must(copy_.Endpoints(), {"put", "/ls/demo/f", "copy"});
+  Must(copy_.Endpoints(), {"members", "move", "2=" + copy_.at[2]});
   Stop(copy_, 1);
   Start(copy_, 1, {"--members", copy_.Members()});
   ExpectApart();
@@ -98,17 +101,27 @@ TEST_F(CopiedCellsTest, ACopyStaysApartWhenOneOfItsMembersIsReplaced) {
   ExpectApart();
 }
 
-TEST_F(CopiedCellsTest, ACopyWhoseListLacksAMemberRecordsNoAddressUntilThatIsRemoved) {
-  StartCopy();
-  for (const int id : {1, 2, 3}) Stop(copy_, id);
+TEST_F(CopiedCellsTest, AMemberThatTheListOfACopyLacksHasNoAddress) {
   copy_.at.erase(3);
-  for (const int id : {1, 2}) Start(copy_, id, {"--members", copy_.Members()});
+  StartCopy();
   ExpectApart();
-  const std::vector<std::string> move = {"members", "move", "1=" + copy_.at[1], "--endpoints", copy_.Endpoints()};
-  EXPECT_THAT(Run(move).err, testing::HasSubstr("or run 'bramah members remove 3'"));
+  EXPECT_THAT(Run({"status", "-o", "json", "--endpoints", copy_.Endpoints()}).out, testing::HasSubstr("no_endpoint"));
   Must(copy_.Endpoints(), {"members", "remove", "3"});
-  EXPECT_EQ(Run(move).code, 0);
   ExpectApart();
+}
+
+TEST_F(CopiedCellsTest, ACopyWithAnAddressOrTheFilesOfItsOriginalDoesNotStart) {
+  Stop(original_, 1);
+  std::filesystem::copy(DirectoryOf(original_, 1), DirectoryOf(copy_, 1));
+  Start(original_, 1, {"--members", original_.Members()});
+  Must(original_.at[1], {"cat", "/ls/demo/f"});
+  Start(copy_, 1, {"--members", original_.Members(), "--listen", copy_.at[1]});
+  EXPECT_THAT(copy_.replicas[1]->Wait().err, testing::HasSubstr("original_runs"));
+
+  using enum std::filesystem::copy_options;
+  std::filesystem::copy(DirectoryOf(original_, 2), DirectoryOf(copy_, 2), recursive | create_hard_links);
+  Start(copy_, 2, {"--members", copy_.Members()});
+  EXPECT_THAT(copy_.replicas[2]->Wait().err, testing::HasSubstr("hard links"));
 }
 
 TEST_F(CopiedCellsTest, TheOriginalRefusesASpareThatItsCopyHasTaken) {

@@ -117,10 +117,10 @@ TEST_F(OperatorMistakesTest, AllReplicasCanMoveAtOnce) {
   }
   for (const int id : {1, 2, 3}) Kill(id);
   for (const int id : {1, 2, 3}) Start(id, {"--members", List(3, 4)});
-  EXPECT_TRUE(Logs(*running_[1], "member 2 at " + at_[2] + ", but --members says " + at_[5]));
+  EXPECT_TRUE(Logs(*running_[1], "--members changes all addresses"));
   environment_["BRAMAH_ENDPOINTS"] = at_[4] + "," + at_[5] + "," + at_[6];
-  for (const int id : {1, 2, 3}) Must({"members", "move", std::to_string(id) + "=" + at_[id + 3]});
-  EXPECT_EQ(Run({"cat", "/ls/demo/f"}).out, "kept");
+  EXPECT_EQ(Run({"cat", "/ls/demo/f", "--timeout=60s"}).out, "kept");
+  EXPECT_NE(Run({"members", "list"}).out.find(at_[6]), std::string::npos);
 }
 
 TEST_F(OperatorMistakesTest, TwoReplicasSwapAddressesByWayOfASpareOne) {
@@ -137,21 +137,33 @@ TEST_F(OperatorMistakesTest, TwoReplicasSwapAddressesByWayOfASpareOne) {
   Must({"put", "/ls/demo/f", "swapped"});
 }
 
-TEST_F(OperatorMistakesTest, EveryRestoreOfABackupGetsAGreaterIncarnation) {
+TEST_F(OperatorMistakesTest, ARestoreWaitsForTheEndOfItsCellAndStartsAboveEarlierRestores) {
   Found(1);
   const std::string backup = scratch_ + "/monday";
   Must({"snapshot", "save", backup});
+  EXPECT_EQ(Restore(backup, "a").err.find("bramah: cell_runs: "), 0U);
+  EXPECT_FALSE(std::filesystem::exists(scratch_ + "/a"));
+  EXPECT_EQ(Restore(backup, "drill", {"--cell", "drill"}).code, 0);
   Kill(1);
-  EXPECT_EQ(nlohmann::json::parse(Restore(backup, "a", {"-o", "json"}).out)["incarnation"], 2);
-  EXPECT_EQ(nlohmann::json::parse(Restore(backup, "b", {"-o", "json", "--at-once"}).out)["incarnation"], 3);
-  const Finished repeated = Restore(backup, "c", {"--incarnation", "3"});
-  EXPECT_NE(repeated.code, 0);
-  EXPECT_NE(repeated.err.find("bramah-restores.txt"), std::string::npos) << repeated.err;
-  // A backup of the restored cell reveals its incarnation, too.
-  Start(2, {"--members", "2=" + at_[4], "--dir", scratch_ + "/b"});
-  Must({"snapshot", "save", scratch_ + "/tuesday", "--endpoints", at_[4]});
-  std::filesystem::remove(scratch_ + "/bramah-restores.txt");
-  EXPECT_EQ(nlohmann::json::parse(Restore(backup, "d", {"-o", "json"}).out)["incarnation"], 4);
+  uint64_t latest = 0;
+  for (const std::string directory : {"a", "b"}) {
+    ASSERT_EQ(Restore(backup, directory, {"--at-once"}).code, 0);
+    Start(2, {"--members", "2=" + at_[4], "--dir", scratch_ + "/" + directory});
+    const Finished held = Run({"lock", "/ls/demo/f", "--endpoints", at_[4], "--", "printenv", "BRAMAH_LOCK_GENERATION"});
+    ASSERT_EQ(held.code, 0) << held.err;
+    EXPECT_GT(std::stoull(held.out), latest);
+    latest = std::stoull(held.out);
+    Kill(2);
+  }
+}
+
+TEST_F(OperatorMistakesTest, AReplicaWhoseDirectoryIsDeletedStopsAndRescuesItsState) {
+  Found(1);
+  std::filesystem::remove_all(scratch_ + "/1");
+  const Finished stopped = running_[1]->Wait();
+  EXPECT_EQ(stopped.code, 73);
+  EXPECT_NE(stopped.err.find("lost_files"), std::string::npos) << stopped.err;
+  EXPECT_EQ(Restore(WordAfter(stopped.err, "that is now in "), "a").code, 0) << stopped.err;
 }
 
 TEST_F(OperatorMistakesTest, ACommandWhoseSessionIsEndedGetsSigtermFirst) {

@@ -58,7 +58,7 @@ class RejoiningTest : public ServersTest {
     return finished.out;
   }
   Background& StartPod(int pod, const std::string& certificate = "any") {
-    pods_[pod] = &StartServer("demo", pod, {"--members", members_, "--found-with", "all", "--rejoin", "--tls", In(certificate)});
+    pods_[pod] = &StartServer("demo", pod, {"--members", members_, "--operators", "ops", "--rejoin", "--tls", In(certificate)});
     return *pods_[pod];
   }
   void Kill(int pod) {
@@ -118,7 +118,8 @@ TEST_F(RejoiningTest, AFormerDirectoryGivesWayOnlyToASuccessorThatVotesAndLacksS
     for (int i = 0; i < 30; ++i) Must({"put", "/ls/demo/large", std::string(100'000, 'x')});
   };
   for (const int pod : {1, 2}) StartPod(pod);
-  pods_[3] = &StartServer("demo", 3, {"--members", members_, "--rejoin", "--tls", In("any"), "--dir", In("volume/3")});
+  pods_[3] = &StartServer("demo", 3,
+                          {"--members", members_, "--operators=ops", "--rejoin", "--tls", In("any"), "--dir", In("volume/3")});
   write();
   Must({"members", "remove", "3"});
   ASSERT_TRUE(Logs(3, "is waiting as a spare")) << pods_[3]->err();

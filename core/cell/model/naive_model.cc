@@ -35,7 +35,7 @@ std::string DecidedBy(const Applied& applied) {
 }
 
 NaiveModel::NaiveModel(const Limits& limits, const Cell& cell)
-    : limits_(limits), lease_max_(cell.lease_max()), features_(cell.features()) {
+    : limits_(limits), lease_max_(cell.lease_max()), features_(cell.features()), generation_floor_(cell.generation_floor()) {
   const CellView view = cell.View();
   for (const NodeView& node : view.nodes) {
     nodes_[node.path] = {node.instance.value(), node.directory, node.ephemeral, node.both, /*owner=*/0,
@@ -86,8 +86,15 @@ Applied NaiveModel::Apply(uint64_t position, Time time, const v1::Command& comma
   const std::map<std::string, Node> before = nodes_;
   trusted_ = (features_ & v1::FEATURE_LOCKS) != 0 ? command.trusted_ns() : 0;
   released_.clear();
+  const bool checked_before = ChecksRights();
   applied_ = Change(position, time, command);
+  if (ChecksRights()) DenyWaits();
   Compare(before, command);
+  if (ChecksRights()) DenyEvents(before, checked_before);
+  for (const auto& [path, old] : before) {
+    if ((features_ & v1::FEATURE_GENERATIONS) == 0 || nodes_.contains(path)) continue;
+    generation_floor_ = std::max({generation_floor_, old.content_generation, old.acl_generation});
+  }
   for (const auto& [id, handle] : handles_) {
     if (!handle.open) spent_.insert(std::ranges::lower_bound(spent_, id), id);
   }
@@ -203,8 +210,18 @@ Applied NaiveModel::Change(uint64_t position, Time time, const v1::Command& comm
     return applied_;
   }
   if (command.kind() == v1::RESERVE || command.kind() == v1::CLOSE_SESSION || command.kind() == v1::ZOOKEEPER) return applied_;
+  if (command.kind() == v1::SET_FEATURES && circumstances_.uncovered) {
+    outcome.set_code(v1::RECHECK);
+    return applied_;
+  }
   if (command.kind() == v1::SET_FEATURES) {
     applied_.effect = (features_ | command.features()) != features_;
+    uint64_t ever_made = 1;
+    for (const auto& [path, node] : nodes_) ever_made += node.children_made;
+    const bool has_lost_nodes = ever_made > nodes_.size() || position >> 48 > 1;
+    if ((command.features() & ~features_ & v1::FEATURE_GENERATIONS) != 0 && has_lost_nodes) {
+      generation_floor_ = position - (uint64_t{1} << 48);
+    }
     features_ |= command.features();
     return applied_;
   }
@@ -396,6 +413,15 @@ v1::Outcome NaiveModel::Execute(const v1::Command& command) {
   }
   if (command.kind() != v1::RELEASE && !handle->writable) {
     outcome.set_code(v1::NOT_WRITABLE);
+    return outcome;
+  }
+  const bool reads_in_vain = command.kind() == v1::ADD && ChecksRights() && !handle->readable;
+  if (command.kind() != v1::RELEASE && (!MayStill(session, node.acl_write) || reads_in_vain)) {
+    outcome.set_code(v1::PERMISSION_DENIED);
+    return outcome;
+  }
+  if (command.kind() == v1::ADD && !MayStill(session, node.acl_read)) {
+    outcome.set_code(v1::PERMISSION_DENIED);
     return outcome;
   }
   if (command.kind() == v1::SET_CONTENTS) Set(command, node, outcome);

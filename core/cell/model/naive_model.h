@@ -133,6 +133,14 @@ class NaiveModel {
   void Add(const v1::Command& command, Node& node, v1::Outcome& outcome);
   void Write(Node& node, const std::string& contents, v1::Outcome& outcome);
   bool May(uint64_t session, const std::string& acl) const;
+  bool ChecksRights() const { return (features_ & v1::FEATURE_RIGHTS) != 0; }
+  // The same, of an open handle.
+  bool MayStill(uint64_t session, const std::string& acl) const { return !ChecksRights() || May(session, acl); }
+  bool IsBadList(const std::string& path, const std::string& contents) const;
+  // Ends every wait that lacks its right.
+  void DenyWaits();
+  // Drops the notices that lack their right, and tells the subscribers whom the entry may have cost it.
+  void DenyEvents(const std::map<std::string, Node>& before, bool checked_before);
   void Forget(uint64_t session, uint64_t handle, bool whole_session);
   // The handle, or the whole session, goes without having let go of its locks.
   void Lose(uint64_t session, uint64_t handle, bool whole_session);
@@ -182,6 +190,7 @@ class NaiveModel {
   bool judged_ = false;  // parts of a Batch are being done, and may be
   uint64_t reserved_ = 0;  // instance of what the present part makes; 0: as of the entry
   uint64_t features_ = 0;
+  uint64_t generation_floor_ = 0;
   Duration trusted_ = 0;            // of the present entry
   std::vector<uint64_t> released_;  // instances whose locks lost a holder in it
   std::map<std::string, Node> nodes_;

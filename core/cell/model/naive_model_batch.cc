@@ -25,8 +25,9 @@ bool NaiveModel::IsTrue(const v1::Command& guard, v1::Code& refusal) const {
   if (path == nullptr) return false;
   if (const v1::Code code = Judge(guard.sequencer()); code != v1::OK) refusal = code;
   const bool reads = guard.compare() || guard.equals();
-  if (refusal == v1::OK && reads && !handle->readable) refusal = v1::PERMISSION_DENIED;
   const Node& node = nodes_.at(*path);
+  if (refusal == v1::OK && reads && !(handle->readable && MayStill(guard.session(), node.acl_read)))
+    refusal = v1::PERMISSION_DENIED;
   if (guard.compare() && guard.generation() != node.content_generation) return false;
   return !guard.equals() || guard.contents() == node.contents;
 }

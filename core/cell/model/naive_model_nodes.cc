@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/api/path.h"
+#include "core/api/principal.h"
 #include "core/base/hash.h"
 #include "core/cell/model/naive_model.h"
 #include "core/session/check_digits.h"
@@ -84,6 +85,7 @@ v1::Code NaiveModel::WhyNotMake(const v1::Command& command) const {
   }
   if (command.permits() > 1'024) return v1::TOO_MANY_PERMITS;
   if (!May(command.session(), parent->second.acl_write)) return v1::PERMISSION_DENIED;
+  if (IsBadList(path, command.contents())) return v1::BAD_PRINCIPAL;
   if (ChildCount(ParentOf(path)) >= limits_.children_max) return v1::TOO_MANY_CHILDREN;
   size_t owned = 0;
   for (const auto& [name, node] : nodes_) owned += node.owner == command.session() ? 1 : 0;
@@ -103,6 +105,7 @@ NaiveModel::Node NaiveModel::Made(const v1::Command& command) const {
   made.ephemeral = command.open_flags() & v1::OPEN_EPHEMERAL;
   made.both = command.open_flags() & v1::OPEN_BOTH;
   if (command.open_flags() & v1::OPEN_SESSION_OWNED) made.owner = command.session();
+  made.content_generation = made.acl_generation = generation_floor_ + 1;
   made.changed_at = time_;
   made.contents = command.contents();
   made.permits = std::max(1u, command.permits());
@@ -132,17 +135,19 @@ void NaiveModel::AtPath(const v1::Command& command, v1::Outcome& outcome) {
   outcome.set_created(!there);
   if (command.kind() == v1::DELETE_AT) {
     Delete(command, path, outcome);
+  } else if (command.kind() == v1::ADD_AT && there && !MayStill(command.session(), node.acl_read)) {
+    outcome.set_code(v1::PERMISSION_DENIED);
   } else if (command.kind() == v1::ADD_AT) {
     Add(command, node, outcome);
     if (!there) {  // it begins with the number
-      node.content_generation = 1;
+      node.content_generation = generation_floor_ + 1;
       node.content_changed = node.instance;
-      if (outcome.code() == v1::OK) outcome.set_content_generation(1);
+      if (outcome.code() == v1::OK) outcome.set_content_generation(node.content_generation);
     }
   } else if (there) {
     Set(command, node, outcome);
   } else {
-    outcome.set_content_generation(1);
+    outcome.set_content_generation(node.content_generation);
     outcome.set_content_length(node.contents.size());
     outcome.set_checksum(Hash64(node.contents));
   }
@@ -162,6 +167,7 @@ size_t NaiveModel::Bytes() const {
 void NaiveModel::Set(const v1::Command& command, Node& node, v1::Outcome& outcome) {
   if (node.directory && !node.both) return outcome.set_code(v1::IS_A_DIRECTORY);
   if (command.contents().size() > kContentBytesMax) return outcome.set_code(v1::TOO_LARGE);
+  if (IsBadList(*PathOf(node.instance), command.contents())) return outcome.set_code(v1::BAD_PRINCIPAL);
   if (command.compare() && command.generation() != node.content_generation) {
     outcome.set_content_generation(node.content_generation);
     return outcome.set_code(v1::GENERATION_MISMATCH);
@@ -217,6 +223,52 @@ bool NaiveModel::May(uint64_t session, const std::string& acl) const {
   std::string words = " " + file->second.contents + " ";
   std::ranges::replace_if(words, [](char c) { return c == '\t' || c == '\r' || c == '\n'; }, ' ');
   return !principals_.at(session).empty() && words.find(" " + principals_.at(session) + " ") != words.npos;
+}
+
+bool NaiveModel::IsBadList(const std::string& path, const std::string& contents) const {
+  return ChecksRights() && IsChild(path, "/acl") && !FindBadPrincipal(contents).empty();
+}
+
+void NaiveModel::DenyWaits() {
+  for (auto& [path, node] : nodes_) {
+    std::vector<Wait> kept;
+    for (const Wait& wait : node.waits) {
+      if (May(wait.session, node.acl_write)) {
+        kept.push_back(wait);
+        continue;
+      }
+      v1::Outcome fate;
+      fate.set_code(v1::PERMISSION_DENIED);
+      fate.set_instance(node.instance);
+      Tell(wait, fate);
+      applied_.decisions.push_back(
+          {Decision::kDenied, SessionId(wait.session), HandleId(wait.handle), RequestSeq(wait.seq), Position(), 0});
+    }
+    if (kept.size() != node.waits.size()) EndDelays(path);
+    node.waits = kept;
+  }
+  Settle();
+}
+
+void NaiveModel::DenyEvents(const std::map<std::string, Node>& before, bool checked_before) {
+  const auto lists_in = [](const std::map<std::string, Node>& nodes) {
+    std::vector<std::pair<uint64_t, uint64_t>> lists;
+    for (const auto& [path, node] : nodes) {
+      if (IsChild(path, "/acl")) lists.emplace_back(node.instance, node.content_generation);
+    }
+    return lists;
+  };
+  const bool concerns_all = !checked_before || lists_in(before) != lists_in(nodes_);
+  for (const auto& [id, handle] : handles_) {
+    const std::string* const path = PathOf(handle.instance);
+    if (!handle.open || path == nullptr || May(id.first, nodes_.at(*path).acl_read)) continue;
+    std::erase_if(applied_.notices, [&id = id](const Notice& notice) {
+      return std::pair(notice.session.value(), notice.handle.value()) == id && notice.kind != v1::EVENT_LOCK_REQUESTED;
+    });
+    const bool renamed = before.contains(*path) && before.at(*path).acl_generation != nodes_.at(*path).acl_generation;
+    if ((handle.events & ~16u) == 0 || !(concerns_all || renamed)) continue;
+    applied_.notices.push_back({v1::EVENT_DENIED, SessionId(id.first), HandleId(id.second), position_});
+  }
 }
 
 void NaiveModel::Delete(const v1::Command& command, const std::string& path, v1::Outcome& outcome) {

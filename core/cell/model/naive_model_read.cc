@@ -107,7 +107,9 @@ v1::Outcome NaiveModel::Read(const v1::Command& command) const {
     }
     return fail(v1::LOCK_NOT_HELD);
   }
-  if (!handle->readable) return fail(v1::PERMISSION_DENIED);
+  if (!handle->readable || !MayStill(command.session(), node.acl_read)) return fail(v1::PERMISSION_DENIED);
+  if (node.acl_read != "everyone" && node.acl_read != "nobody" && nodes_.contains("/acl/" + node.acl_read))
+    outcome.set_acl_file(nodes_.at("/acl/" + node.acl_read).instance);
   Answer(command, *path, outcome);
   return outcome;
 }

@@ -116,6 +116,7 @@ void Calls::SettleWatch(const Context& context, const Pending& pending, const v1
     handle->look_again = true;  // else the application would be told of what it does itself [D-23]
   } else if (pending.look) {
     if (ok || outcome.code() == v1::STALE_HANDLE) watches_.OnLook(context.session, id, outcome, context.out);
+    if (outcome.code() == v1::PERMISSION_DENIED) watches_.Denied(context.session, id, context.out);
   } else if (pending.command.kind() == v1::OPEN && ok) {
     if (watches_.Opened(context.session, id, outcome, context.out)) Look(context, id);
   } else if (pending.command.kind() == v1::OPEN) {

@@ -16,7 +16,7 @@ void Calls::OnGrantItem(const Context& context, const v1::SessionItem& item) {
     return OnGrant(context, at, {Position(item.generation()), item.permit()});
   }
   v1::Outcome outcome;
-  outcome.set_code(v1::STALE_HANDLE);
+  outcome.set_code(item.denied() ? v1::PERMISSION_DENIED : v1::STALE_HANDLE);
   if (item.kind() == v1::ITEM_HANDLE_INVALID) Complete(context, at, outcome);
 }
 

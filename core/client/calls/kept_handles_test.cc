@@ -244,7 +244,7 @@ TEST_F(ClientHandles, AnOpenDoesNotShowThatItsHandleMayRead) {
   h.Call(v1::GET_CONTENTS, reader);
   v1::Reply contents = h.Replied(h.Last<v1::Request>(), v1::OK);
   contents.mutable_outcome()->set_instance(kKept);
-  contents.set_classes(v1::CACHE_DATA);
+  contents.set_classes(v1::CACHE_DATA | v1::CACHE_STAT);
   h.Deliver(contents);
   EXPECT_TRUE(h.Answered(h.Call(v1::GET_CONTENTS, reader)));
   EXPECT_FALSE(h.Answered(h.Call(v1::GET_CONTENTS, Open())));

@@ -125,9 +125,9 @@ TEST(Listing, WhatWasOfOneMomentIsKept) {
   h.Deliver(opened);
   const HandleId directory(opened.outcome().handle());
   h.Call(v1::READ_DIR, directory);
-  Answer(h, h.Last<v1::Request>(), Page({"a", "b"}, true), v1::CACHE_CHILDREN);
+  Answer(h, h.Last<v1::Request>(), Page({"a", "b"}, true), v1::CACHE_CHILDREN | v1::CACHE_STAT);
   EXPECT_FALSE(h.Answered(h.Call(v1::READ_DIR, directory))) << "half a listing is none";
-  Answer(h, h.Last<v1::Request>(), Page({"c"}, false), v1::CACHE_CHILDREN);
+  Answer(h, h.Last<v1::Request>(), Page({"c"}, false), v1::CACHE_CHILDREN | v1::CACHE_STAT);
   const CallId again = h.Call(v1::READ_DIR, directory);
   ASSERT_TRUE(h.Answered(again));
   EXPECT_EQ(NamesOf(h.answers[again]), (Names{"a", "b", "c"}));
@@ -144,7 +144,7 @@ TEST(Listing, WhatWasNeverOfOneMomentIsNotKept) {
   for (uint64_t changed = 10; !h.Answered(list) && changed < 100; ++changed) {
     const v1::Request question = h.Last<v1::Request>();
     const bool first = question.command().after().empty();
-    Answer(h, question, Page({first ? "a" : "b"}, first, changed), v1::CACHE_CHILDREN);
+    Answer(h, question, Page({first ? "a" : "b"}, first, changed), v1::CACHE_CHILDREN | v1::CACHE_STAT);
   }
   ASSERT_TRUE(h.Answered(list));
   EXPECT_FALSE(h.Answered(h.Call(v1::READ_DIR, directory)));

@@ -75,7 +75,7 @@ void Watches::OnItem(SessionId session, const v1::SessionItem& item, Effects& ou
     case v1::ITEM_CHILDREN:
       return TellChildren(session, *watch, item.generation(), out);
     case v1::ITEM_HANDLE_INVALID:
-      return TellGone(session, *watch, out);
+      return item.denied() ? Denied(session, handle, out) : TellGone(session, *watch, out);
     case v1::ITEM_LOCK_ACQUIRED:
       Tell(CoreEvent::kLockAcquired, session, handle, out).generation = Position(item.generation());
       return;
@@ -102,6 +102,13 @@ void Watches::OnLook(SessionId session, HandleId handle, const v1::Outcome& stat
     TellChildren(session, *watch, stat.children_changed(), out);
   }
   SOMETIMES(out.probes(), kChangeFoundByLooking, out.events().size() > before);
+}
+
+void Watches::Denied(SessionId session, HandleId handle, Effects& out) {
+  Watch* const watch = Find(handle);
+  if (watch == nullptr || watch->gone || watch->events == v1::EVENT_LOCK_REQUESTED) return;
+  watch->gone = true;
+  Tell(CoreEvent::kHandleInvalid, session, handle, out).code = v1::PERMISSION_DENIED;
 }
 
 std::vector<HandleId> Watches::Suspect() {

@@ -34,6 +34,8 @@ class Watches {
   void OnItem(SessionId session, const v1::SessionItem& item, Effects& out);
   // How the node was found. REQUIRES: code OK, or STALE_HANDLE.
   void OnLook(SessionId session, HandleId handle, const v1::Outcome& stat, Effects& out);
+  // The principal may no longer read the node. That ends the watch, unless it needs no such right [D-49].
+  void Denied(SessionId session, HandleId handle, Effects& out);
   // Events may be missing: the handles to be looked at now. Those whose Open is unanswered follow when it is.
   std::vector<HandleId> Suspect();
 

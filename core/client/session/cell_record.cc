@@ -1,6 +1,7 @@
 #include "core/client/session/cell_record.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
@@ -11,7 +12,12 @@ namespace {
 constexpr int kCellKeysMax = 64;
 
 // A restored cell has no id before its first election.
-uint64_t KeyOfCell(const v1::CellRecord& cell) { return cell.id() != 0 ? cell.id() : cell.incarnation(); }
+uint64_t KeyOfCell(const v1::CellRecord& cell) { return cell.id() != 0 ? cell.id() : cell.origin() + cell.incarnation(); }
+
+// Two restores of one backup have the same incarnation, but rising origins.
+bool IsLater(const v1::CellRecord& cell, const v1::CellRecord& other) {
+  return std::pair(cell.origin(), cell.incarnation()) > std::pair(other.origin(), other.incarnation());
+}
 
 bool AddCellKey(uint64_t key, google::protobuf::RepeatedField<uint64_t>& keys) {
   const bool adds = keys.size() < kCellKeysMax && !absl::c_linear_search(keys, key);
@@ -25,33 +31,46 @@ std::string WhyNever(const v1::CellRecord& record, const v1::CellRecord& met) {
   if (met.name() != record.name()) {
     return absl::StrCat("it belongs to cell '", met.name(), "', but this process has used '", record.name(), "'", kRemedy);
   }
-  if (met.incarnation() > record.incarnation() && absl::c_linear_search(record.drills(), KeyOfCell(met)))
+  if (IsLater(met, record) && absl::c_linear_search(record.drills(), KeyOfCell(met)))
     return absl::StrCat("it belongs to a restored copy that has run beside this process's cell", kRemedy);
-  if (met.incarnation() == 0 || met.incarnation() > record.incarnation()) return "";
+  if (met.incarnation() == 0 || IsLater(met, record)) return "";
   const bool other_id = met.id() != 0 && record.id() != 0 && met.id() != record.id();
-  if (!other_id && met.incarnation() == record.incarnation()) return "";
+  if (!other_id && !IsLater(record, met)) return "";
   return absl::StrCat("it belongs to another cell of the same name, not to the one that this process has used", kRemedy);
+}
+
+// A cell that has moved cannot be told from a copy, except that its former site serves no more.
+std::string WhyOtherSite(v1::CellRecord& record, const v1::CellRecord& met, Time now, Duration search) {
+  if (!record.has_site() || !met.has_site() || met.site() == record.site()) return "";
+  if (!record.has_moved_at_ns() && search > 0) record.set_moved_at_ns(now + search);
+  if (record.has_moved_at_ns() && now >= record.moved_at_ns()) return "";
+  return "it belongs to a copy of this process's cell, or that has just moved; wait, or correct the endpoints";
 }
 
 }  // namespace
 
 v1::CellRecord CellOf(const v1::Hello& hello) {
-  v1::CellRecord cell = CellOf(hello.cell(), hello.cell_id(), Epoch());
+  v1::CellRecord cell;
+  cell.set_name(hello.cell());
+  cell.set_id(hello.cell_id());
   cell.set_incarnation(hello.incarnation());
+  cell.set_origin(hello.origin());
+  if (hello.incarnation() != 0 && !hello.site_is_new()) cell.set_site(hello.site());
   return cell;
 }
 
-v1::CellRecord CellOf(const std::string& name, uint64_t id, Epoch epoch) {
-  v1::CellRecord cell;
-  cell.set_name(name);
-  cell.set_id(id);
-  cell.set_incarnation(static_cast<uint32_t>(epoch.value() >> 48));
+v1::CellRecord CellOf(const v1::Hello& hello, uint64_t id, Epoch epoch) {
+  v1::CellRecord cell = CellOf(hello);
+  if (id != 0) cell.set_id(id);
+  if (epoch) cell.set_incarnation(static_cast<uint32_t>(epoch.value() >> 48));
+  if (epoch) cell.set_site(hello.site());
   return cell;
 }
 
 std::string WhyForeign(v1::CellRecord& record, const v1::CellRecord& met, Time now, Duration search) {
   std::string why = WhyNever(record, met);
-  if (!why.empty() || record.incarnation() == 0 || met.incarnation() <= record.incarnation()) return why;
+  if (!why.empty() || record.incarnation() == 0) return why;
+  if (!IsLater(met, record)) return WhyOtherSite(record, met, now, search);
   if (AddCellKey(KeyOfCell(met), *record.mutable_met())) record.set_gone_at_ns(std::max(record.gone_at_ns(), now + search));
   if (now >= record.gone_at_ns()) return "";
   return "it belongs to a restored copy, which is used only when this process's cell has been away for a lease and the grace "
@@ -60,11 +79,17 @@ std::string WhyForeign(v1::CellRecord& record, const v1::CellRecord& met, Time n
 
 bool Adopt(const v1::CellRecord& met, v1::CellRecord& record) {
   if (!WhyNever(record, met).empty()) return false;
-  if (met.incarnation() > record.incarnation()) record.clear_met();
+  if (IsLater(met, record)) record.clear_met();
   record.set_name(met.name());
-  if (record.id() == 0 || met.incarnation() > record.incarnation()) record.set_id(met.id());
-  record.set_incarnation(std::max(record.incarnation(), met.incarnation()));
+  if (record.id() == 0 || IsLater(met, record)) record.set_id(met.id());
+  if (met.has_site()) record.set_site(met.site());
+  if (IsLater(met, record)) {
+    record.set_origin(met.origin());
+    record.set_incarnation(met.incarnation());
+  }
   if (!met.members().empty()) *record.mutable_members() = met.members();
+  if (met.gone_at_ns() > record.gone_at_ns()) record.clear_moved_at_ns();  // The cell has served since.
+  if (met.has_moved_at_ns()) record.set_moved_at_ns(met.moved_at_ns());
   record.set_gone_at_ns(std::max(record.gone_at_ns(), met.gone_at_ns()));
   for (const uint64_t key : met.met()) AddCellKey(key, *record.mutable_met());
   for (const uint64_t key : met.drills()) AddCellKey(key, *record.mutable_drills());
@@ -75,6 +100,7 @@ void NoteService(Time gone_at, v1::CellRecord& record) {
   record.set_gone_at_ns(std::max(record.gone_at_ns(), gone_at));
   for (const uint64_t key : record.met()) AddCellKey(key, *record.mutable_drills());
   record.clear_met();
+  record.clear_moved_at_ns();
 }
 
 }  // namespace bramah::client

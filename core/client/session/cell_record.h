@@ -1,5 +1,6 @@
 // The record of a process's cell [D-100]. It outlives sessions and judges every connection, so that a process does not move to
-// another cell that has taken over an address, back to an incarnation that a restore has replaced, or on to a restore drill.
+// another cell that has taken over an address, back to an incarnation that a restore has replaced, or on to a restore drill
+// or a copy.
 #ifndef BRAMAH_CORE_CLIENT_SESSION_CELL_RECORD_H_
 #define BRAMAH_CORE_CLIENT_SESSION_CELL_RECORD_H_
 
@@ -13,13 +14,14 @@ namespace bramah::client {
 
 // The cell that a server names in its handshake, without members.
 v1::CellRecord CellOf(const v1::Hello& hello);
-// The cell of a master that has responded in `epoch`.
-v1::CellRecord CellOf(const std::string& name, uint64_t id, Epoch epoch);
+// The same of a server that has since responded as the master of cell `id` in `epoch`, unless these are 0.
+v1::CellRecord CellOf(const v1::Hello& hello, uint64_t id, Epoch epoch);
 
 // Returns why a process with `record` must not use the cell `met`, as cause and remedy. Empty if `met` is the recorded cell, or
 // says too little to tell: check again when its master has responded. A later incarnation may be used only if it never ran
 // beside the recorded cell, and that is gone at `now`. `record` notes the first meeting, after which the cell is not gone for
-// `search`: a process that was idle or paused has yet to look for it.
+// `search`: a process that was idle or paused has yet to look for it. Another site of the same cell may be used only if the
+// recorded one has not served the process for `search` since their first meeting [D-82].
 std::string WhyForeign(v1::CellRecord& record, const v1::CellRecord& met, Time now, Duration search);
 
 // Updates `record` with what `met` says, unless that is foreign even if the recorded cell is gone. Returns whether it is not.

@@ -5,8 +5,36 @@
 namespace bramah::client {
 namespace {
 
-v1::CellRecord CellNamed(const char* name, uint64_t id, uint64_t incarnation) {
-  return CellOf(name, id, Epoch(incarnation << 48));
+v1::CellRecord CellNamed(const char* name, uint64_t id, uint32_t incarnation, uint64_t origin = 0, uint64_t site = 0) {
+  v1::Hello hello;
+  hello.set_cell(name);
+  hello.set_cell_id(id);
+  hello.set_incarnation(incarnation);
+  hello.set_origin(origin);
+  hello.set_site(site);
+  return CellOf(hello);
+}
+
+TEST(CellRecordTest, OrdersTwoRestoresOfOneBackupByTheirOrigins) {
+  v1::CellRecord record = CellNamed("prod", 7, 2, /*origin=*/50);
+  EXPECT_FALSE(Adopt(CellNamed("prod", 8, 2, /*origin=*/40), record));
+  EXPECT_TRUE(Adopt(CellNamed("prod", 9, 2, /*origin=*/60), record));
+  EXPECT_EQ(record.id(), 9U);
+}
+
+TEST(CellRecordTest, GoesOverToAnotherSiteOnlyWhenItsOwnServesNoMoreAlsoAcrossSessions) {
+  const v1::CellRecord copy = CellNamed("prod", 7, 1, /*origin=*/0, /*site=*/5);
+  v1::CellRecord shared = CellNamed("prod", 7, 1);
+  v1::CellRecord record = shared;
+  EXPECT_NE(WhyForeign(record, copy, 0, 10 * kSecond), "");
+  ASSERT_TRUE(Adopt(record, shared));
+  NoteService(57 * kSecond, record);
+  ASSERT_TRUE(Adopt(record, shared));
+  record = shared;
+  EXPECT_NE(WhyForeign(record, copy, 10 * kSecond, 10 * kSecond), "");
+  ASSERT_TRUE(Adopt(record, shared));
+  EXPECT_NE(WhyForeign(shared, copy, 19 * kSecond, 10 * kSecond), "");
+  EXPECT_EQ(WhyForeign(shared, copy, 20 * kSecond, 10 * kSecond), "");
 }
 
 TEST(CellRecordTest, AdmitsOnlyTheRecordedCellAndLaterIncarnations) {

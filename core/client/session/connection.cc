@@ -72,7 +72,7 @@ void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
     return Abandon(now, CloseReason::kForeign, out);
   }
   if (Rejects(now, CellOf(*up.peer), out)) return;
-  const CellIdentity peer{up.peer->cell(), up.peer->cell_id()};
+  const CellIdentity peer = IdentityOf(*up.peer);
   survey_.Hear(locator_.endpoint(), peer);
   proven_ = up.proven != nullptr;
   if (!pinned_) AskOthers(now, now - dialled_at_, out);
@@ -87,7 +87,7 @@ void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
   asked_at_ = kNever;
   member_ = ReplicaId(up.peer->member());
   peer_cell_ = peer;
-  peer_incarnation_ = up.peer->incarnation();
+  peer_ = *up.peer;
 }
 
 bool Connection::Rejects(Time now, const v1::CellRecord& met, Effects& out) {
@@ -99,8 +99,7 @@ bool Connection::Rejects(Time now, const v1::CellRecord& met, Effects& out) {
 }
 
 bool Connection::RecordCell(Time now, uint64_t id, Epoch epoch, Effects& out) {
-  v1::CellRecord met = CellOf(peer_cell_.name, id != 0 ? id : peer_cell_.id, epoch);
-  if (!epoch) met.set_incarnation(peer_incarnation_);
+  const v1::CellRecord met = CellOf(peer_, id != 0 ? id : peer_cell_.id, epoch);
   return !Rejects(now, met, out) && Adopt(met, record_);
 }
 
@@ -132,6 +131,7 @@ bool Connection::IsForeign(const CellIdentity& peer) const {
 void Connection::PinCell() {
   if (!pinned_) cell_ = peer_cell_.id != 0 ? peer_cell_ : survey_.cell();
   if (cell_.name.empty() || cell_.id == 0) cell_ = peer_cell_;
+  cell_.site.reset();  // A session follows its cell when that moves. The record decides when.
   pinned_ = true;
 }
 

@@ -92,7 +92,7 @@ class Connection {
   CellIdentity cell() const { return pinned_ ? cell_ : survey_.cell(); }
   uint64_t cell_id() const { return pinned_ ? cell_.id : peer_cell_.id; }
   // That of the present peer's greeting; 0: it has named none.
-  uint32_t incarnation() const { return peer_incarnation_; }
+  uint32_t incarnation() const { return peer_.incarnation(); }
   // The master has named the id, which its greeting may have lacked.
   void LearnCellId(uint64_t id) { peer_cell_.id = peer_cell_.id == 0 ? id : peer_cell_.id; }
   // Whether PinCell was called since ChooseCell.
@@ -160,7 +160,7 @@ class Connection {
   ReplicaId member_;
   std::optional<Refusal> refusal_;
   CellIdentity peer_cell_;
-  uint32_t peer_incarnation_ = 0;
+  v1::Hello peer_;
   v1::CellRecord record_;
   bool proven_ = false;         // by a certificate
   Survey survey_;

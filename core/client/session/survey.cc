@@ -19,6 +19,11 @@ bool IsServer(const ConnUp& up) {
   return peer != nullptr && peer->version() == kProtocolVersion && peer->role() == v1::Hello::SERVER && MaySay(up.proven, *peer);
 }
 
+CellIdentity IdentityOf(const v1::Hello& hello) {
+  const v1::CellRecord cell = CellOf(hello);
+  return {cell.name(), cell.id(), cell.has_site() ? std::optional(cell.site()) : std::nullopt};
+}
+
 void Survey::Begin(Effects& out) {
   Stop(out);
   endpoints_.clear();
@@ -41,6 +46,7 @@ void Survey::Hear(const std::string& endpoint, const CellIdentity& cell) {
     if (listed.endpoint != endpoint) continue;
     listed.cell = cell.name;
     listed.cell_id = cell.id;
+    listed.site = cell.site;
     listed.silent = false;
   }
 }
@@ -75,7 +81,7 @@ bool Survey::OnUp(const ConnUp& up, v1::CellRecord& record, Effects& out) {
   out.Close(up.conn, CloseReason::kSuperseded);
   Finish(at);
   endpoints_[at].silent = !IsServer(up) || !WhyForeign(record, CellOf(*up.peer), /*now=*/INT64_MIN, /*search=*/0).empty();
-  if (!endpoints_[at].silent) Hear(endpoints_[at].endpoint, {up.peer->cell(), up.peer->cell_id()});
+  if (!endpoints_[at].silent) Hear(endpoints_[at].endpoint, IdentityOf(*up.peer));
   return true;
 }
 
@@ -100,9 +106,9 @@ bool Survey::mixed() const {
   CellIdentity known;
   for (const EndpointCell& endpoint : endpoints_) {
     if (!Concerns(endpoint)) continue;
-    const CellIdentity its{endpoint.cell, endpoint.cell_id};
+    const CellIdentity its{endpoint.cell, endpoint.cell_id, endpoint.site};
     if (!known.name.empty() && known.Contradicts(its)) return true;
-    if (known.id == 0) known = its;
+    if (known.id == 0 || (its.id != 0 && !known.site.has_value())) known = its;
   }
   return false;
 }
@@ -110,7 +116,8 @@ bool Survey::mixed() const {
 CellIdentity Survey::cell() const {
   CellIdentity known;
   for (const EndpointCell& endpoint : endpoints_) {
-    if (Concerns(endpoint) && known.id == 0) known = {endpoint.cell, endpoint.cell_id};
+    const bool says_more = known.id == 0 || (endpoint.cell_id == known.id && !known.site.has_value());
+    if (Concerns(endpoint) && says_more) known = {endpoint.cell, endpoint.cell_id, endpoint.site};
   }
   return known;
 }

@@ -8,6 +8,7 @@
 #define BRAMAH_CORE_CLIENT_SESSION_SURVEY_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,15 +26,20 @@ inline constexpr char kAnyCell[] = "local";
 // Whether it is what a server of this protocol says.
 bool IsServer(const ConnUp& up);
 
-// Who a cell is: its name, and its id, 0 if that is not known.
+// Who a cell is: its name, its id, 0 if that is not known, and its site, which tells it from its copies [D-82].
 struct CellIdentity {
   std::string name;
   uint64_t id = 0;
+  std::optional<uint64_t> site = std::nullopt;
   // Whether these cannot be the same cell.
   bool Contradicts(const CellIdentity& other) const {
+    if (site.has_value() && other.site.has_value() && site != other.site) return true;
     return name != other.name || (id != 0 && other.id != 0 && id != other.id);
   }
 };
+
+// The cell that a server names in its handshake.
+CellIdentity IdentityOf(const v1::Hello& hello);
 
 class Survey {
  public:

@@ -53,7 +53,8 @@ std::optional<v1::Farewell> Inbound::Admit(Time now, ConnId conn, const v1::Hell
                              .cell_id = theirs.cell_id(),
                              .disk_high = theirs.disk_high(),
                              .disk_low = theirs.disk_low(),
-                             .boot = theirs.boot()};
+                             .boot = theirs.boot(),
+                             .site = theirs.site()};
   return std::nullopt;
 }
 

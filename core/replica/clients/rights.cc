@@ -27,4 +27,30 @@ void RecordOperator(const std::string& principal, SessionId session, v1::Command
   event.code = code;
 }
 
+void RecordDenial(const std::string& principal, std::string_view path, const v1::Command& command, Effects& out) {
+  CoreEvent& event = out.Event(CoreEvent::kAccessDenied);
+  event.text = out.Keep(principal);
+  event.path = out.Keep(path);
+  event.session = SessionId(command.session());
+  event.command = command.kind();
+}
+
+void RecordDenial(const cell::Cell& cell, const v1::Command& command, Effects& out) {
+  const std::string* const principal = cell.PrincipalOf(SessionId(command.session()));
+  if (principal != nullptr) RecordDenial(*principal, cell.PathOf(command), command, out);
+}
+
+// An ephemeral ACL file can go with its session, which then has no principal any more.
+void RecordAccess(const cell::Cell& cell, const v1::Command& command, const cell::Applied& applied, Effects& out) {
+  if (applied.outcome.code() == v1::PERMISSION_DENIED) RecordDenial(cell, command, out);
+  for (const cell::AclChange& change : applied.acl_changes) {
+    const std::string* const principal = cell.PrincipalOf(SessionId(command.session()));
+    CoreEvent& event = out.Event(CoreEvent::kAclChanged);
+    if (principal != nullptr) event.text = out.Keep(*principal);
+    event.path = out.Keep(change.path);
+    event.session = SessionId(command.session());
+    event.command = change.of_list ? v1::SET_CONTENTS : v1::SET_ACL;
+  }
+}
+
 }  // namespace bramah::replica

@@ -53,7 +53,7 @@ class ItemQueue {
 
   // Returns its number.
   uint64_t Add(Time now, v1::ItemKind kind, HandleId handle, RequestSeq seq, uint64_t generation, uint32_t classes = 0,
-               uint32_t permit = 0) {
+               uint32_t permit = 0, bool denied = false) {
     if (body_ == nullptr) body_ = std::make_unique<Body>();
     Entry& entry = body_->entries.emplace_back();
     entry.queued_at = now;
@@ -64,12 +64,13 @@ class ItemQueue {
     entry.item.set_generation(generation);
     entry.item.set_classes(classes);
     entry.item.set_permit(permit);
+    entry.item.set_denied(denied);
     return body_->last_number;
   }
   // An event. It takes the place of an earlier one of its kind and handle that was not sent yet; what was sent may have been
   // processed, and its number would not be looked at again. If `most` or more are unacknowledged it is lost, and an item says so.
   // Returns whether it was merged.
-  bool AddEvent(Time now, v1::ItemKind kind, HandleId handle, uint64_t generation, size_t most) {
+  bool AddEvent(Time now, v1::ItemKind kind, HandleId handle, uint64_t generation, size_t most, bool denied = false) {
     if (body_ == nullptr) body_ = std::make_unique<Body>();
     std::list<Entry>& entries = body_->entries;
     for (auto at = entries.rbegin(); at != entries.rend() && at->item.number() > body_->sent; ++at) {
@@ -83,7 +84,8 @@ class ItemQueue {
     }
     const bool lost = body_->events >= most;
     ++body_->events;
-    Add(now, lost ? v1::ITEM_EVENTS_LOST : kind, lost ? HandleId() : handle, RequestSeq(), lost ? 0 : generation);
+    Add(now, lost ? v1::ITEM_EVENTS_LOST : kind, lost ? HandleId() : handle, RequestSeq(), lost ? 0 : generation, 0, 0,
+        denied && !lost);
     return false;
   }
   // Everything up to this number went out.

@@ -74,10 +74,10 @@ void Leases::Receive(Time now, SessionId session, const v1::KeepAlive& request) 
 }
 
 uint64_t Leases::Queue(Time now, SessionId session, v1::ItemKind kind, HandleId handle, RequestSeq seq, Position generation,
-                       uint32_t permit) {
+                       uint32_t permit, bool denied) {
   Lease* lease = Find(session);
   if (lease == nullptr) return 0;
-  const uint64_t number = lease->items.Add(now, kind, handle, seq, generation.value(), 0, permit);
+  const uint64_t number = lease->items.Add(now, kind, handle, seq, generation.value(), 0, permit, denied);
   Hurry(now, session, *lease);
   return number;
 }
@@ -91,10 +91,10 @@ uint64_t Leases::QueueInvalidation(Time now, SessionId session, const Touch& tou
   return number;
 }
 
-bool Leases::QueueEvent(Time now, SessionId session, v1::ItemKind kind, HandleId handle, uint64_t generation) {
+bool Leases::QueueEvent(Time now, SessionId session, v1::ItemKind kind, HandleId handle, uint64_t generation, bool denied) {
   Lease* lease = Find(session);
   if (lease == nullptr) return false;
-  const bool merged = lease->items.AddEvent(now, kind, handle, generation, items_max_);
+  const bool merged = lease->items.AddEvent(now, kind, handle, generation, items_max_, denied);
   Hurry(now, session, *lease);
   return merged;
 }

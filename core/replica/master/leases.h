@@ -104,11 +104,11 @@ class Leases {
   // Queues an item for the session, the fate of the Acquire `seq` or an event; nothing happens if there is no such session.
   // Returns its number, or 0.
   uint64_t Queue(Time now, SessionId session, v1::ItemKind kind, HandleId handle, RequestSeq seq, Position generation,
-                 uint32_t permit = 0);
+                 uint32_t permit = 0, bool denied = false);
   // What the session keeps of `touch` is to be dropped; no classes: everything. As above.
   uint64_t QueueInvalidation(Time now, SessionId session, const Touch& touch);
   // Returns whether the event was merged with one that had not been sent.
-  bool QueueEvent(Time now, SessionId session, v1::ItemKind kind, HandleId handle, uint64_t generation);
+  bool QueueEvent(Time now, SessionId session, v1::ItemKind kind, HandleId handle, uint64_t generation, bool denied = false);
   // Moves the end of the lease to at least min(at, oldest unacknowledged item) + lease: whoever does not acknowledge is
   // not kept for longer than a lease after the item was queued.
   void Extend(SessionId session, Time at);

@@ -62,6 +62,7 @@ v1::ItemKind ItemOf(v1::EventKind kind) {
     case v1::EVENT_CHILDREN:
       return v1::ITEM_CHILDREN;
     case v1::EVENT_HANDLE_INVALID:
+    case v1::EVENT_DENIED:
       return v1::ITEM_HANDLE_INVALID;
     case v1::EVENT_LOCK_ACQUIRED:
       return v1::ITEM_LOCK_ACQUIRED;
@@ -76,7 +77,7 @@ v1::ItemKind ItemOf(v1::EventKind kind) {
 
 void AddMembers(const MasterContext& m, v1::Located& located) {
   for (const v1::Member& member : m.raft.configuration().members()) {
-    std::string endpoint = m.addresses.Of(m.raft.configuration(), member);
+    std::string endpoint = m.site.EndpointOf(m.raft.configuration(), member);
     if (!endpoint.empty()) located.add_members(std::move(endpoint));
   }
 }
@@ -169,9 +170,11 @@ void Master::FitLeases(MasterContext& m) {
   m.raft.Propose(m.ctx, raft::EntryKind::kCommand, command.SerializeAsString());  // refused: the mastership is over
 }
 
-// The baseline waits for no member: a replica without it cannot receive the entry from any leader [D-66].
+// The baseline waits for no member: a replica without it cannot receive the entry from any leader [D-66]. Nor may it wait for the
+// caches of sessions, as an entry with a later feature may have to.
 void Master::AdmitFeatures(MasterContext& m) {
-  const uint64_t more = (m.known_to_all | kBaseline) & ~m.cell.features() & ~features_asked_;
+  const uint64_t later = HasBaseline(m.cell.features()) || m.cell.session_count() == 0 ? m.known_to_all : 0;
+  const uint64_t more = (later | kBaseline) & ~m.cell.features() & ~features_asked_;
   if (more == 0) return;
   SOMETIMES(m.ctx.out.probes(), kFeaturesRequired, (more & ~m.known_to_all) != 0);
   features_asked_ |= more;
@@ -186,7 +189,7 @@ void Master::Locate(const MasterContext& m, v1::Located& located) const {
   for (const v1::Member& member : m.raft.configuration().members()) {
     if (ReplicaId(member.id()) != leader) continue;
     located.set_master(member.id());
-    located.set_endpoint(m.addresses.Of(m.raft.configuration(), member));
+    located.set_endpoint(m.site.EndpointOf(m.raft.configuration(), member));
   }
   located.set_epoch(epoch_.value());
   AddMembers(m, located);
@@ -446,6 +449,7 @@ void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& comm
   const SessionId created(command.kind() == v1::CREATE_SESSION && applied.outcome.code() == v1::OK ? applied.outcome.session()
                                                                                                    : 0);
   if (created && leases_.Find(created) == nullptr) leases_.Open(m.ctx.now, created, m.cell.FindSession(created)->lease());
+  RecordAccess(m.cell, command, applied, m.ctx.out);
   if (applied.ended) OnEnded(m, applied.ended, static_cast<v1::SessionEnd>(command.reason()));
   for (const cell::Decision& decision : applied.decisions) {
     const bool granted = decision.kind == cell::Decision::kGranted;
@@ -453,11 +457,11 @@ void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& comm
     const Lease* const waiter = granted ? leases_.Find(decision.session) : nullptr;
     if (waiter != nullptr && waiter->held.has_value()) leases_.Extend(decision.session, m.ctx.now);
     leases_.Queue(m.ctx.now, decision.session, granted ? v1::ITEM_LOCK_GRANTED : v1::ITEM_HANDLE_INVALID, decision.handle,
-                  decision.seq, decision.generation, decision.permit);
+                  decision.seq, decision.generation, decision.permit, decision.kind == cell::Decision::kDenied);
   }
   for (const cell::Notice& notice : applied.notices) {
-    const bool merged =
-        leases_.QueueEvent(m.ctx.now, notice.session, ItemOf(notice.kind), notice.handle, notice.generation);
+    const bool merged = leases_.QueueEvent(m.ctx.now, notice.session, ItemOf(notice.kind), notice.handle, notice.generation,
+                                           notice.kind == v1::EVENT_DENIED);
     SOMETIMES(m.ctx.out.probes(), kEventsMerged, merged);
   }
   if (command.kind() == v1::CREATE_SESSION) {
@@ -514,6 +518,7 @@ void Master::AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Co
   if (Has(question.kind(), Trait::kOfOperators)) return AnswerOperator(m, question, outcome);
   if (question.kind() == v1::GET_LOCKS) return ListLocks(m, question, outcome);
   m.cell.Read(question, outcome);
+  if (outcome.code() == v1::PERMISSION_DENIED) RecordDenial(m.cell, question, m.ctx.out);
   if (Lease* lease = leases_.Find(SessionId(question.session()))) lease->items.AnsweredOtherwise();
   IsChannel(conn) && IsReadByPath(question.kind()) ? LetProxyKeep(m, conn, question, reply) : LetKeep(m, conn, question, reply);
 }

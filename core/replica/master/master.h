@@ -61,7 +61,7 @@ struct MasterContext {
   uint64_t known_to_all;  // bits of v1::Feature: the gate for what earlier releases do not know (Peers::KnownToAll)
   MacKey secret;          // Boot::secret
   const Peers& peers;
-  const Addresses& addresses;
+  const Site& site;
   const zk::Service& zookeeper;  // to describe its sessions, and for its pace of steps
 };
 

@@ -36,7 +36,7 @@ v1::Code JudgeSuccessor(const raft::Raft& raft, ReplicaId successor) {
 void Master::AnswerOperator(MasterContext& m, const v1::Command& question, v1::Outcome& outcome) {
   const session::Session* const asker = m.cell.FindSession(SessionId(question.session()));
   if (asker == nullptr) return outcome.set_code(v1::SESSION_EXPIRED);
-  if (question.kind() == v1::GET_MEMBERS) return DescribeMembers(m.raft, m.addresses, m.ctx.now, outcome);
+  if (question.kind() == v1::GET_MEMBERS) return DescribeMembers(m.raft, m.site, m.ctx.now, outcome);
   const std::string& principal = asker->principal();
   const bool operates = IsOperator(*config_, m.cell, principal);
   if (!operates && NeedsOperator(m.cell, principal, question)) {
@@ -47,7 +47,7 @@ void Master::AnswerOperator(MasterContext& m, const v1::Command& question, v1::O
   } else if ((FeaturesFor(question) & ~m.cell.features()) != 0) {
     outcome.set_code(v1::UNSUPPORTED);
   } else if (question.kind() == v1::CHANGE_MEMBERS) {
-    outcome.set_code(ChangeMembers(m.ctx, m.raft, m.addresses, question.change()));
+    outcome.set_code(ChangeMembers(m.ctx, m.raft, question.change()));
   } else if (question.kind() == v1::EVICT_SESSION) {
     // Its client may rely on it for the rest of its lease, and is told meanwhile.
     outcome.set_code(m.cell.PrincipalOf(SessionId(question.other())) == nullptr ? v1::NOT_FOUND : v1::OK);

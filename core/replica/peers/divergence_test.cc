@@ -59,7 +59,7 @@ TEST_F(DivergenceTest, ADivergedLeaderIsRemindedOfItsLastAgreedEntryWithTheFinge
   const ServerConfig config;
   Peers peers;
   Effects out;
-  peers.Dial(0, configuration, 1, Addresses(&config), v1::Hello(), kSecond, out);
+  peers.Dial(0, configuration, 1, Site(&config), v1::Hello(), kSecond, out);
   v1::Hello hello;
   hello.set_boot(2);
   hello.set_disk_low(9);

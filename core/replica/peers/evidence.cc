@@ -44,6 +44,7 @@ v1::Evidence EvidenceAbout(const raft::Raft& raft, const Peers& peers, const v1:
   v1::Evidence evidence;
   const ReplicaId member(theirs.member());
   if (ours.cell_id() == 0 || ours.cell_id() != theirs.cell_id() || theirs.role() == v1::Hello::CLIENT) return evidence;
+  if (ours.site() != theirs.site()) return evidence;
   evidence.set_cell_id(ours.cell_id());
   evidence.set_incarnation(ours.incarnation());
   evidence.set_boot(theirs.boot());

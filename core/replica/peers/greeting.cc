@@ -10,6 +10,8 @@
 namespace bramah::replica {
 namespace {
 
+bool HaveLogs(const v1::Hello& ours, const v1::Hello& theirs) { return ours.incarnation() != 0 && theirs.incarnation() != 0; }
+
 // Who connects may be a member that is not in the log here yet: to a replica that is itself new everybody is, to others whoever has
 // a greater number than any they know of. He belongs to the same cell, unless so little of the log is here that it does not tell.
 Refusal JudgeStranger(const v1::Hello& ours, const v1::Configuration& configuration, const v1::Hello& theirs) {
@@ -26,6 +28,7 @@ Refusal JudgeMember(const v1::Hello& ours, const v1::Configuration& configuratio
   if (dialled && dialled != ReplicaId(theirs.member())) {
     return {v1::PERMISSION_DENIED, "a different replica listens at that member's endpoint; compare the member lists of both"};
   }
+  if (HaveLogs(ours, theirs) && ours.site() != theirs.site()) return OtherSite();
   if (!HasBaseline(theirs.features())) return {v1::UNSUPPORTED, kBeforeBaseline};
   if (member == nullptr) return JudgeStranger(ours, configuration, theirs);
   return JudgeFit(*member, required, theirs);
@@ -41,6 +44,11 @@ Refusal JudgeFit(const v1::Member& member, uint64_t required, const v1::Hello& t
 
 Refusal OtherCell() {
   return {v1::MIXED_CELLS, "this replica belongs to another cell of the same name; list the endpoints of only one cell"};
+}
+
+Refusal OtherSite() {
+  return {v1::OTHER_SITE,
+          "this replica belongs to a copy of that one's cell, or only one of them has moved; compare their --members"};
 }
 
 Refusal WasRemoved() {
@@ -81,8 +89,8 @@ Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, con
   if (theirs.cell() != ours.cell() && !(client && theirs.cell() == "local")) {
     return {v1::MIXED_CELLS, "this replica belongs to a cell with a different name; correct the name or the endpoint"};
   }
-  if (AreDifferent(ours.cell_id(), theirs.cell_id()) || AreDifferent(ours.incarnation(), theirs.incarnation()))
-    return OtherCell();
+  const bool other_restore = ours.incarnation() != theirs.incarnation() || ours.origin() != theirs.origin();
+  if (AreDifferent(ours.cell_id(), theirs.cell_id()) || (HaveLogs(ours, theirs) && other_restore)) return OtherCell();
   return client ? Refusal() : JudgeMember(ours, configuration, theirs, dialled, required);
 }
 

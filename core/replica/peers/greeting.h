@@ -31,6 +31,7 @@ Refusal JudgeFit(const v1::Member& member, uint64_t required, const v1::Hello& t
 // Of two ids of cells; 0 is none yet, and may turn out to be either.
 constexpr bool AreDifferent(uint64_t ours, uint64_t theirs) { return ours != 0 && theirs != 0 && ours != theirs; }
 Refusal OtherCell();
+Refusal OtherSite();
 Refusal WasRemoved();
 // Of who says to be somebody else than his certificate proves.
 Refusal NotProven();

@@ -123,7 +123,7 @@ TEST(JudgeMembers, AMemberWithAnotherDiskIsNone) {
   Peers peers;
   Effects out;
   const ServerConfig config;
-  peers.Dial(0, MembersUpTo(3), 1, Addresses(&config), own, 1, out);
+  peers.Dial(0, MembersUpTo(3), 1, Site(&config), own, 1, out);
   v1::Hello second = Said(2, 7);
   second.set_disk_low(22);
   peers.Up(peers.ConnOf(ReplicaId(2)), second);

@@ -111,23 +111,15 @@ void DescribeMembers(const raft::Raft& raft, Time now, google::protobuf::Repeate
   DescribeEach(raft, now, raft.configuration(), members);
 }
 
-void DescribeMembers(const raft::Raft& raft, const Addresses& addresses, Time now, v1::Outcome& outcome) {
-  *outcome.mutable_configuration() = addresses.ForClients(raft.committed_configuration(), raft.committed_configuration());
+void DescribeMembers(const raft::Raft& raft, const Site& site, Time now, v1::Outcome& outcome) {
+  *outcome.mutable_configuration() = site.Translate(raft.committed_configuration());
   outcome.set_applied_index(raft.commit().value());
   DescribeEach(raft, now, outcome.configuration(), *outcome.mutable_members());
 }
 
-v1::Code ChangeMembers(raft::Context& ctx, raft::Raft& raft, const Addresses& addresses, const v1::MemberChange& change) {
+v1::Code ChangeMembers(raft::Context& ctx, raft::Raft& raft, const v1::MemberChange& change) {
   const v1::Configuration& now = raft.configuration();
   const ReplicaId leaves(change.leaves());
-  // A member that alone was recorded where it is would no longer be elsewhere, and would dial the original of a copy [D-82].
-  // For the same reason nothing is recorded while the list lacks a member.
-  const bool records_endpoint = change.has_joins() || (change.has_moves() && now.members_size() > 1);
-  if (const std::optional<v1::Configuration> moved = records_endpoint ? addresses.WithAllMoves(now) : std::nullopt) {
-    const bool is_complete = std::ranges::none_of(moved->members(), &std::string::empty, &v1::Member::endpoint);
-    if (is_complete && raft.MayChangeMembers() && raft::IsSettled(now)) raft.ChangeMembers(ctx, *moved);
-    return v1::MEMBERS_CHANGING;
-  }
   if (change.has_moves()) return MoveMember(ctx, raft, change);
   if (!change.has_joins() && !leaves) return v1::MALFORMED;
   if (IsMade(now, change)) return v1::OK;

@@ -8,8 +8,8 @@
 
 namespace bramah::replica {
 
-void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t version, const Addresses& addresses,
-                 const v1::Hello& hello, Duration retry, Effects& out) {
+void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t version, const Site& site, const v1::Hello& hello,
+                 Duration retry, Effects& out) {
   if (complete_ && version == dialled_) return;
   dialled_ = version;
   complete_ = true;
@@ -17,10 +17,10 @@ void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t vers
   for (const v1::Member& member : configuration.members()) {
     const bool is_self = member.id() == hello.member();
     if (ConnOf(ReplicaId(member.id()))) continue;
-    std::string endpoint = is_self ? addresses.ToQuery(configuration) : EndpointOf(member, configuration, addresses);
+    std::string endpoint = is_self ? site.ToQuery(configuration) : site.EndpointOf(configuration, member);
     if (endpoint.empty()) continue;
     Peer& peer = peers_[ReplicaId(member.id())];
-    if (peer.dial_at > now) {
+    if (peer.dial_at > now && !(is_self && endpoint != queried_)) {
       next = std::min(next, peer.dial_at);
       complete_ = false;
       continue;
@@ -32,7 +32,6 @@ void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t vers
       continue;
     }
     peer.dial_at = now + retry;
-    SOMETIMES(out.probes(), kFallbackDialled, endpoint != member.endpoint());
     v1::Hello& said = out.Connect(peer.conn, endpoint);
     said = hello;
     said.set_dialled(member.id());
@@ -51,12 +50,6 @@ void Peers::Query(Time now, Peer& own, std::string endpoint, const v1::Hello& he
   said.set_version(hello.version());
   said.set_cell(hello.cell());
   said.set_role(v1::Hello::ASKER);
-}
-
-std::string Peers::EndpointOf(const v1::Member& member, const v1::Configuration& configuration,
-                              const Addresses& addresses) const {
-  const Peer* const peer = peers_.Find(ReplicaId(member.id()));
-  return addresses.Of(configuration, member, peer != nullptr && peer->as_listed);
 }
 
 ReplicaId Peers::MemberOf(ConnId conn) const {
@@ -115,7 +108,6 @@ ReplicaId Peers::Down(Time now, ConnId conn, Duration retry) {
   // One that had been of use is dialled again at once, if that was not done just before.
   if (std::exchange(peer.up, false)) return id;
   peer.dial_at = std::max(peer.dial_at, now + retry);
-  peer.as_listed = !peer.as_listed;
   return id;
 }
 
@@ -228,6 +220,14 @@ std::vector<ReplicaId> Peers::OfOtherCells(uint64_t cell_id) const {
   std::vector<ReplicaId> others;
   for (const auto& [id, peer] : peers_) {
     if (peer.up && AreDifferent(cell_id, peer.hello.cell_id())) others.push_back(id);
+  }
+  return others;
+}
+
+std::vector<ReplicaId> Peers::NotOfSite(uint64_t site) const {
+  std::vector<ReplicaId> others;
+  for (const auto& [id, peer] : peers_) {
+    if (peer.conn && (!peer.up || peer.hello.site() != site)) others.push_back(id);
   }
   return others;
 }

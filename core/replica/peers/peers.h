@@ -11,7 +11,7 @@
 #include "core/api/step.h"
 #include "core/base/small_map.h"
 #include "core/raft/log.h"
-#include "core/replica/peers/addresses.h"
+#include "core/replica/peers/site.h"
 
 namespace bramah::replica {
 
@@ -19,12 +19,12 @@ class Peers {
  public:
   // Dials every member of `configuration` but `self` that is not connected or being dialled and whose pause is over; arms
   // kConnect for the rest. `version` changes whenever `configuration` does: in most steps there is nobody to dial and nobody new.
-  // `hello` is what we say. If a member has a listed endpoint beside its recorded one, the two are tried in turn [D-82]. A
-  // replica that is elsewhere also queries its own recorded endpoint, as a client would, at growing intervals.
-  void Dial(Time now, const v1::Configuration& configuration, uint64_t version, const Addresses& addresses,
-            const v1::Hello& hello, Duration retry, Effects& out);
-  // The endpoint at which `member` of `configuration` is connected, or else is tried next; empty: there is none.
-  std::string EndpointOf(const v1::Member& member, const v1::Configuration& configuration, const Addresses& addresses) const;
+  // `hello` is what we say. A replica that has not reached itself yet also queries its own endpoint, as a client would, at
+  // growing intervals [D-82].
+  void Dial(Time now, const v1::Configuration& configuration, uint64_t version, const Site& site, const v1::Hello& hello,
+            Duration retry, Effects& out);
+  // The site has other endpoints than at the last Dial.
+  void Redial() { complete_ = false; }
   // Where the latest query of this replica for itself went.
   const std::string& queried() const { return queried_; }
 
@@ -56,6 +56,8 @@ class Peers {
   std::optional<v1::Configuration> WithDisks(const v1::Configuration& configuration, uint64_t version, const v1::Hello& hello);
   // Members whose connection leads to another cell than `cell_id`, by their own word.
   std::vector<ReplicaId> OfOtherCells(uint64_t cell_id) const;
+  // Members that were dialled and have not greeted with that site, or not yet.
+  std::vector<ReplicaId> NotOfSite(uint64_t site) const;
   // Those that are up and lack one of these bits of v1::Feature; former members too.
   std::vector<ReplicaId> Lacking(uint64_t features) const;
   // What the member said on the connection that was dialled to it; null unless that is up.
@@ -97,7 +99,6 @@ class Peers {
     uint64_t earlier_fingerprint = 0;
     LogIndex agreed;  // these two: as of KeepIfAgreed, on the same disk
     uint64_t agreed_fingerprint = 0;
-    bool as_listed = false;   // the endpoint to dial is the listed one
     uint64_t doubted = 0;     // as of Doubted
     bool refused = false;
   };

@@ -12,7 +12,7 @@
 namespace bramah::replica {
 
 void Standing::Start(raft::Context& ctx, const raft::Raft& raft, const cell::Cell& cell, const storage::Recovered& recovered,
-                     uint64_t boot) {
+                     const Site& site, uint64_t boot) {
   hello_.set_version(kProtocolVersion);
   hello_.set_cell(config_->cell);
   hello_.set_member(config_->self.value());
@@ -24,6 +24,8 @@ void Standing::Start(raft::Context& ctx, const raft::Raft& raft, const cell::Cel
   boot_term_ = raft.term();
   founding_.Start(ctx.now, ctx.storage.HasMark(Mark::kClaimed));
   hello_.set_role(v1::Hello::PEER);
+  hello_.set_site(site.id());
+  hello_.set_site_is_new(site.id() != site.stored());
   hello_.set_features(config_->features);
   hello_.set_cell_id(cell.id() != 0 ? cell.id() : CellIdIn(raft.log()));
   if (hello_.cell_id() == 0 && !recovered.snapshot.has_value()) hello_.set_founders(FoundersHash(*config_));
@@ -36,11 +38,20 @@ void Standing::Announce(const raft::Raft& raft, Effects& out) {
       raft.log().last() && raft::IsVoter(configuration, config_->self) && raft::DecidesAlone(configuration, config_->self);
   announced_in_ = raft.configuration_version();
   hello_.set_incarnation(raft.log().last() ? configuration.incarnation() : 0);
+  hello_.set_origin(configuration.origin());
   hello_.set_alone_upto(alone ? raft::LatestMember(configuration).value() : 0);
   hello_.set_unclaimed(IsUnclaimed(raft));
   v1::Hello& accept = out.Listen();
   accept = hello_;
   accept.set_role(v1::Hello::SERVER);
+}
+
+void Standing::SetSite(const raft::Raft& raft, const Site& site, Effects& out) {
+  const bool is_new = site.id() != site.stored();
+  if (hello_.site() == site.id() && hello_.site_is_new() == is_new) return;
+  hello_.set_site(site.id());
+  hello_.set_site_is_new(is_new);
+  Announce(raft, out);
 }
 
 void Standing::JoinCell(const raft::Raft& raft, uint64_t cell_id, Effects& out) {
@@ -96,8 +107,14 @@ void Standing::Follow(raft::Context& ctx, const raft::Raft& raft) {
 }
 
 // An id that the cell has used and removed is no contradiction: command lines outlive changes of members.
-void Standing::CompareMembers(const raft::Raft& raft, Effects& out) const {
+void Standing::CompareMembers(const raft::Raft& raft, const Site& site, Effects& out) const {
   if (!raft.log().last()) return;
+  if (site.id() != site.stored()) {
+    out.Event(CoreEvent::kMembersDiffer).text =
+        "--members changes all addresses, so this replica takes its cell for moved or copied, and works only with replicas that "
+        "have the same --members; to move this replica alone, give it the old --members and --listen";
+  }
+  if (site.id() != raft.configuration().site()) return;
   for (const v1::Member& given : config_->bootstrap.members()) {
     const ReplicaId id(given.id());
     const v1::Member* const recorded = raft::FindMember(raft.configuration(), id);

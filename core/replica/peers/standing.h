@@ -13,6 +13,7 @@
 #include "core/replica/config.h"
 #include "core/replica/peers/evidence.h"
 #include "core/replica/peers/founding.h"
+#include "core/replica/peers/site.h"
 #include "core/storage/storage.h"
 
 namespace bramah::replica {
@@ -29,9 +30,11 @@ class Standing {
 
   // Builds the handshake and starts to listen. `raft` and `cell` were just started from `recovered`; `boot` identifies this boot.
   void Start(raft::Context& ctx, const raft::Raft& raft, const cell::Cell& cell, const storage::Recovered& recovered,
-             uint64_t boot);
+             const Site& site, uint64_t boot);
   // Warns if the members that the replica was started with contradict those of its log.
-  void CompareMembers(const raft::Raft& raft, Effects& out) const;
+  void CompareMembers(const raft::Raft& raft, const Site& site, Effects& out) const;
+  // Announces the site from now on. Call it whenever that may have changed.
+  void SetSite(const raft::Raft& raft, const Site& site, Effects& out);
   // Announces the id of the cell from now on. REQUIRES: it is not 0, and none was known.
   void JoinCell(const raft::Raft& raft, uint64_t cell_id, Effects& out);
   // Updates current() and hello() from the log and from the handshakes of others, and reports a change. Call it once in each

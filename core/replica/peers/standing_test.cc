@@ -15,7 +15,7 @@ class StandingTest : public testing::Test {
   StandingTest() {
     config_.self = ReplicaId(1);
     config_.bootstrap = raft_.configuration();
-    standing_.Start(ctx_, raft_, cell_, storage::Recovered(), kBoot);
+    standing_.Start(ctx_, raft_, cell_, storage::Recovered(), Site(&config_), kBoot);
     out_.Clear();
   }
   void HearOfACell() {

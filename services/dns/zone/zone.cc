@@ -50,11 +50,10 @@ void Zone::Remove(const std::string& path) {
   for (const Name& owner : file.mapped()) records_.erase({owner, path});
 }
 
-void Zone::DropEarlierRecords() {
-  for (const auto& [path, origin] : std::exchange(bad_, {})) {
-    Remove(path);
-    bad_[path] = ParseRecordFile(apex_, path, "").origin;
-  }
+void Zone::DropEarlierRecords(const std::string& path) {
+  if (!bad_.contains(path)) return;
+  Remove(path);
+  bad_[path] = ParseRecordFile(apex_, path, "").origin;
 }
 
 bool Zone::HasRecords(const std::string& path) const {

@@ -23,8 +23,8 @@ class Zone {
   // Replaces what the file or directory at `path` contributes. If it has bad lines, returns them and keeps its earlier records.
   std::vector<BadLine> Put(const std::string& path, std::string_view contents);
   void Remove(const std::string& path);
-  // The files that have bad lines lose their earlier records.
-  void DropEarlierRecords();
+  // A file that has bad lines loses its earlier records.
+  void DropEarlierRecords(const std::string& path);
 
   // Whether there is a file, a directory or a record at or below `name`.
   bool Exists(const Name& name) const;

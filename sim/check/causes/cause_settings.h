@@ -15,8 +15,6 @@ namespace bramah::sim {
 struct CauseSettings {
   // ---- Processes.
   uint32_t replicas = 0;
-  uint32_t founders = 0;     // Their member lists name only each other, until the faults end.
-  int64_t moves = 0;         // So often a replica is restarted at another address.
   uint32_t clients = 0;      // The number of clients, including the proxies.
   uint32_t proxies = 0;      // The clients c1 to cN are also proxies.
   Time superuser_until = 0;  // Replicas that start at this real time or later have no superuser. 0 if the plan sets no such time.

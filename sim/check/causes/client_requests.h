@@ -57,6 +57,7 @@ struct ClientRecord {
   std::map<CallId, OpenCall> calls;         // The calls that have not been answered.
   std::map<uint64_t, OwnedHandle> handles;  // The open handles, by the application's id.
   std::set<uint64_t> cells;                 // The ids of the cells that have named themselves to the process.
+  std::set<uint64_t> sites;                 // The same for their sites, which tell a cell from its copies.
 };
 
 // Clients are numbered from 1, as in "c1".

@@ -32,8 +32,6 @@ uint64_t NodeBytesOf(const v1::Command& command) {
 RefusalChecker::RefusalChecker(const CauseSettings& settings, ClientRequests* requests, Reporter* reporter)
     : limits_(settings.limits),
       volume_bytes_(settings.volume_bytes),
-      founders_(settings.founders),
-      moves_(settings.moves),
       requests_(requests),
       reporter_(reporter),
       leaders_(settings.replicas + 1) {}
@@ -156,17 +154,7 @@ void RefusalChecker::CollectForMembers(const ProcessStep& step, const v1::Config
                             .all_respond = links_are_stable && std::ranges::all_of(configuration.members(), responds),
                             .leaver_silent = silence_of(call.command.change().leaves())};
     call.causes.Add(RefusalsOfMembers(facts, call.command));
-    const bool records_endpoint = call.command.change().has_moves() || call.command.change().has_joins();
-    call.causes.AddIf(records_endpoint && MayAwaitListOfMembers(configuration, step.number), v1::MEMBERS_CHANGING);
   }
-}
-
-// A list contradicts the log only about a founder that has moved, or that is recorded at a new endpoint, which ends in "m".
-bool RefusalChecker::MayAwaitListOfMembers(const v1::Configuration& configuration, uint32_t master) const {
-  const auto has_joined = [this](const v1::Member& member) { return member.id() > founders_; };
-  const auto has_first_endpoint = [&](const v1::Member& each) { return !has_joined(each) && !each.endpoint().ends_with('m'); };
-  return master <= founders_ && std::ranges::any_of(configuration.members(), has_joined) &&
-         std::ranges::count_if(configuration.members(), has_first_endpoint) <= moves_;
 }
 
 void RefusalChecker::Opened(Time at, const cell::Cell& cell, const v1::Command& open) {
@@ -198,7 +186,7 @@ CodeSet RefusalChecker::CausesInClient(const ClientRecord& record, const OpenCal
   const v1::Command& command = call.command;
   const v1::CommandKind kind = command.kind();
   CodeSet codes = RefusalsOfForm(command);
-  codes.AddIf(record.cells.size() > 1, v1::MIXED_CELLS);
+  codes.AddIf(record.cells.size() > 1 || record.sites.size() > 1, v1::MIXED_CELLS);
   if (command.stale() || kind == v1::OPEN_SESSION) return codes;
   codes.AddIf(record.state == SessionState::kNone, v1::NO_SESSION);
   codes.AddIf(record.state == SessionState::kExpired, v1::SESSION_EXPIRED);

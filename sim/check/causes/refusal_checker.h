@@ -77,8 +77,6 @@ class RefusalChecker {
   uint64_t BytesAllowedByVolume(const cell::Cell& cell, const v1::Command& command, uint64_t in_flight) const;
   // Collects causes for the session's calls of CHANGE_MEMBERS and HAND_OVER, from what the leader knows of these members.
   void CollectForMembers(const ProcessStep& step, const v1::Configuration& configuration, SessionId session);
-  // Returns whether the master's list may contradict the log about all that it names, and lacks a member [D-82].
-  bool MayAwaitListOfMembers(const v1::Configuration& configuration, uint32_t master) const;
   // Returns whether a handle that `open` has just made lacks a right that it should have.
   bool LacksDueRight(const cell::Cell& cell, const session::Session& session, const session::Handle& handle,
                      const v1::Command& open) const;
@@ -89,8 +87,6 @@ class RefusalChecker {
 
   cell::Limits limits_;  // The cell's limits.
   uint64_t volume_bytes_;  // 0: volumes have no size.
-  uint32_t founders_;
-  int64_t moves_;  // The number of moves in the plan.
   ClientRequests* requests_;
   Reporter* reporter_;
   std::set<std::string> sequencers_;  // The sequencers that applications have been given.

@@ -93,29 +93,6 @@ TEST_F(FullVolumeTest, AWriteOfAClosingSessionFillsItOnlyIfAnEarlierCopyHasArriv
   EXPECT_FALSE(IsFullAfter(/*copies=*/2, /*epoch=*/2, v1::UNSUPPORTED));
 }
 
-TEST_F(RefusalCheckerTest, AMoveWaitsForTheListOnlyIfAllFoundersMayHaveMovedBesideAMemberThatHasJoined) {
-  v1::Configuration configuration;
-  for (const uint32_t id : {1, 2, 3}) configuration.add_members()->set_id(id);
-  server_.configuration = &configuration;
-  v1::Command move;
-  move.set_kind(v1::CHANGE_MEMBERS);
-  move.mutable_change()->mutable_moves()->set_id(1);
-  move.mutable_change()->mutable_moves()->set_endpoint("r1m");
-  for (const auto& [moves, founders, recorded, may_wait] :
-       {std::tuple(2, 2u, "r1", true), {1, 2u, "r1m", true}, {1, 2u, "r1", false}, {0, 2u, "r1m", false}, {3, 3u, "r1", false}}) {
-    configuration.mutable_members(0)->set_endpoint(recorded);
-    settings_.moves = moves;
-    settings_.founders = founders;
-    checker_ = RefusalChecker(settings_, &requests_, &reporter_);
-    const CallId call = Ask(move);
-    v1::Reply& reply = out().Send<v1::Reply>(ConnId(2));
-    reply.set_session(session_);
-    reply.mutable_outcome()->set_code(v1::MEMBERS_CHANGING);
-    checker_.AfterReplicaStep(OfReplica(0));
-    EXPECT_EQ(Accepted(call).find("MEMBERS_CHANGING") != std::string::npos, may_wait);
-  }
-}
-
 // The volume's quarter is 64,000 bytes, and locks may take 2,000 more.
 TEST_F(RefusalCheckerTest, AVolumeIsFullOnlyAtAQuarterAndLaterForALock) {
   const v1::Configuration configuration;

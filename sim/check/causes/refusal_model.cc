@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "core/api/path.h"
+#include "core/api/principal.h"
 #include "core/api/sequencer.h"
 #include "core/client/calls/handle_ids.h"
 #include "sim/base/command_facts.h"
@@ -156,6 +157,7 @@ class RefusalModel {
     if (parent == nullptr || !creates) return nullptr;
 
     CheckAcl(parent->acl->names.write);
+    CheckList(command.path(), command);
     codes_.AddIf(parent->children().size() + created_ >= limits_.children_max, v1::TOO_MANY_CHILDREN);
     ++created_;
     if (session_ != nullptr && HasAnyOpenFlag(command, v1::OPEN_SESSION_OWNED)) {
@@ -163,6 +165,10 @@ class RefusalModel {
     }
     if (command.kind() == v1::ADD_AT) CheckSum("", command);
     return parent;
+  }
+
+  void CheckList(std::string_view path, const v1::Command& command) {
+    codes_.AddIf(IsAclFile(path) && !FindBadPrincipal(command.contents()).empty(), v1::BAD_PRINCIPAL);
   }
 
   // Checks that the cell has room for the command, whose encoded size stands for what it adds to the tree.
@@ -232,6 +238,9 @@ class RefusalModel {
     codes_.AddIf(Is(kind, Fact::kTakesWriter) && !handle->writable, v1::NOT_WRITABLE);
     codes_.AddIf(kind == v1::SET_ACL && !handle->changes_acl, v1::PERMISSION_DENIED);
     codes_.AddIf(Is(kind, Fact::kQuestion) && kind != v1::GET_SEQUENCER && !handle->readable, v1::PERMISSION_DENIED);
+    if (Is(kind, Fact::kQuestion) && kind != v1::GET_SEQUENCER) CheckAcl(node->acl->names.read);
+    if (Is(kind, Fact::kTakesWriter)) CheckAcl(node->acl->names.write);
+    codes_.AddIf(kind == v1::ADD && !handle->readable, v1::PERMISSION_DENIED);
     codes_.AddIf(kind == v1::GET_SEQUENCER && !HasLock(*node, command), v1::LOCK_NOT_HELD);
     if (kind == v1::ACQUIRE) {
       CheckAcquire(*node, *handle, command);
@@ -251,6 +260,8 @@ class RefusalModel {
     const uint64_t generation = action == v1::SET_ACL ? node.acl_generation : node.content_generation;
     codes_.AddIf(command.compare() && command.generation() != generation, v1::GENERATION_MISMATCH);
     if (writes) CheckGrowth(command);
+    if (action == v1::SET_CONTENTS) CheckList(node.path.view(), command);
+    if (action == v1::ADD) CheckAcl(node.acl->names.read);
     if (action == v1::ADD) CheckSum(node.contents.view(), command);
     if (action == v1::SET_ACL) CheckAcl(node.acl->names.change);
     if (action == v1::DELETE) {
@@ -293,6 +304,7 @@ class RefusalModel {
     if (node == nullptr) return false;
     CheckSequencer(guard.sequencer());
     codes_.AddIf((guard.compare() || guard.equals()) && !handle->readable, v1::PERMISSION_DENIED);
+    if (guard.compare() || guard.equals()) CheckAcl(node->acl->names.read);
     if (guard.compare() && guard.generation() != node->content_generation) return false;
     return !guard.equals() || guard.contents() == node->contents.view();
   }

@@ -31,19 +31,58 @@ void AclChecker::AfterChange(Time at, const CoreEvent& change, const cell::Cell&
 
 void AclChecker::BeforeChange(Time at, const CoreEvent& change, const cell::Cell& cell) {
   const v1::CommandKind kind = change.command;
-  if (!change.effect || !(Is(kind, Fact::kTakesAclChanger) || Is(kind, Fact::kRemovesNode) || Is(kind, Fact::kAtPath))) return;
+  const bool always = Is(kind, Fact::kTakesAclChanger) || Is(kind, Fact::kRemovesNode) || Is(kind, Fact::kAtPath);
+  if (!change.effect || !(always || (Is(kind, Fact::kTakesWriter) && CoversHandles(cell)))) return;
   const auto access =
       change.instance ? cell.AccessTo(change.session, change.instance) : cell.AccessOf(change.session, change.handle);
   if (!access.has_value() || IsSuperuser(cell, change.session)) return;
   const char* const done = Is(kind, Fact::kRemovesNode)    ? " deleted "
                            : Is(kind, Fact::kSetsContents) ? " wrote "
+                           : kind == v1::ACQUIRE           ? " asked for the lock of "
                                                            : " changed the ACLs of ";
-  const cell::AccessView::List& acl = kind == v1::SET_ACL ? access->change : access->write;
+  const bool reads_too = ThroughHandle(kind) == v1::ADD && CoversHandles(cell) && Permits(access->write, access->principal);
+  const cell::AccessView::List& acl = kind == v1::SET_ACL ? access->change : reads_too ? access->read : access->write;
   reporter_->Judged("acl.enforced");
   if (Permits(acl, access->principal)) return;
   reporter_->Report("acl.enforced", at,
-                    absl::StrCat(access->principal, done, access->path, " at index ",
-                                 change.index.value(), ", although the ACL ", acl.name, " no longer listed it"));
+                    absl::StrCat(access->principal, done, access->path, " at index ", change.index.value(),
+                                 ", although the ACL ", acl.name, " no longer listed it"));
+}
+
+void AclChecker::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
+  if (!CoversHandles(cell)) return;
+  const auto check = [&](const lock::Owner& owner, cell::AccessView::List cell::AccessView::*right, const char* what) {
+    const auto access = cell.AccessOf(owner.session, owner.handle);
+    if (!access.has_value() || IsSuperuser(cell, owner.session)) return;
+    reporter_->Judged("acl.enforced");
+    if (Permits(*access.*right, access->principal)) return;
+    reporter_->Report("acl.enforced", entry.at,
+                      absl::StrCat(access->principal, what, access->path, ", although the ACL ", (*access.*right).name,
+                                   " does not list it"));
+  };
+  for (const cell::Notice& notice : entry.notices) {
+    const bool tells_of_node = notice.kind != v1::EVENT_LOCK_REQUESTED && notice.kind != v1::EVENT_DENIED;
+    if (tells_of_node) check({notice.session, notice.handle}, &cell::AccessView::read, " gets an event of ");
+  }
+  for (const Position instance : cell.tree().locked()) {
+    const lock::Node& node = *cell.tree().Find(instance);
+    if (node.acl->names.write == "everyone") continue;
+    for (const auto& [since, waiter] : node.lock.waiters()) check(waiter.owner, &cell::AccessView::write, " waits for ");
+  }
+}
+
+bool AclChecker::HasLostRead(const cell::Cell& cell, SessionId session, Position instance) {
+  const lock::Node* const node = cell.tree().Find(instance);
+  if (!CoversHandles(cell) || node == nullptr || node->acl->names.read == "everyone") return false;
+  const auto access = cell.AccessTo(session, instance);
+  return access.has_value() && !Permits(access->read, access->principal) && !IsSuperuser(cell, session);
+}
+
+bool AclChecker::HasLostWrite(const cell::Cell& cell, SessionId session, Position instance) {
+  const lock::Node* const node = cell.tree().Find(instance);
+  if (!CoversHandles(cell) || node == nullptr || node->acl->names.write == "everyone") return false;
+  const auto access = cell.AccessTo(session, instance);
+  return access.has_value() && !Permits(access->write, access->principal) && !IsSuperuser(cell, session);
 }
 
 void AclChecker::CheckRead(Time at, const cell::Cell& cell, SessionId session, Position instance, std::string_view checker) {
@@ -51,7 +90,7 @@ void AclChecker::CheckRead(Time at, const cell::Cell& cell, SessionId session, P
   if (access.has_value()) reporter_->Judged("acl.enforced");
   if (!access.has_value() || Permits(access->read, access->principal) || IsSuperuser(cell, session)) return;
   reporter_->Report(checker, at,
-                    absl::StrCat(access->principal, " reads ", access->path, " by its path, although the ACL ",
+                    absl::StrCat(access->principal, " reads ", access->path, ", although the ACL ",
                                  access->read.name, " does not list it"),
                     {Subject::AnyClient()});
 }

@@ -49,7 +49,8 @@ void CacheChecker::Stopped(uint32_t client) {
 uint64_t CacheChecker::StateOf(const cell::Cell& cell, const client::Cache::Key& key, const client::Cache::Answer& answer) {
   const bool absent = answer.kind == v1::OPEN && answer.outcome.code() == v1::NOT_FOUND;
   if (absent || Is(answer.kind, Fact::kAtPath)) return cell.PathDigest(answer.path);
-  return cell.NodeDigest(Position(key.first));
+  const lock::Node* const node = cell.tree().Find(Position(key.first));
+  return node == nullptr ? 0 : cell.PathDigest(node->path.view());
 }
 
 void CacheChecker::Look(Time at, const cell::Cell& newest) {
@@ -109,7 +110,9 @@ void CacheChecker::Check(Time at, uint32_t client, const client::Cache::Key& key
   const Position instance(answer.outcome.instance());
   newest.ReadNode(instance, question, now);
   const SessionId reader = clients_[client - 1].session ? clients_[client - 1].session : answer.session;
-  if (Is(answer.kind, Fact::kAtPath)) acls_.CheckRead(at, newest, reader, instance, "cache.no_stale_read");
+  if (Is(answer.kind, Fact::kAtPath) || AclChecker::CoversHandles(newest)) {
+    acls_.CheckRead(at, newest, reader, instance, "cache.no_stale_read");
+  }
   v1::Outcome kept = answer.outcome;
   kept.clear_acl_file();
   kept.clear_seq();

@@ -151,7 +151,7 @@ TEST_F(CacheCheck, AReadByPathThatTheAclNoLongerPermitsIsFound) {
   set.set_handle(1);
   set.set_acl_read("nobody");
   Apply();
-  EXPECT_NE(LookAt(3).find("reads /f by its path"), std::string::npos) << LookAt(3);
+  EXPECT_NE(LookAt(3).find("reads /f, although"), std::string::npos) << LookAt(3);
 }
 
 //

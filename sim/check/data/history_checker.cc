@@ -1,48 +1,64 @@
 #include "sim/check/data/history_checker.h"
 
+#include <iterator>
+
+#include "sim/base/incarnation.h"
 #include "sim/history/linearizability.h"
 
 namespace bramah::sim {
-namespace {
 
-// A history counts generations from 1. cell.incarnation checks what a restore adds to them, and cause.refusal the comparisons.
-uint64_t ChangesIn(uint64_t generation) { return generation % cell::kGenerationsPerIncarnation; }
+void HistoryChecker::Restored(uint32_t incarnation, const std::vector<SavedFile>& files) {
+  if (!files.empty()) floors_[incarnation][Position()] = files.front().node.content_generation - 1;
+  for (const SavedFile& file : files) Of(incarnation).Inherit(file.node.path, CountedFromOne(incarnation, file.read));
+}
 
-v1::Outcome CountedFromOne(v1::Outcome outcome) {
-  outcome.set_content_generation(ChangesIn(outcome.content_generation()));
-  outcome.set_acl_generation(ChangesIn(outcome.acl_generation()));
-  for (v1::ChildStat& child : *outcome.mutable_children()) child.set_content_generation(ChangesIn(child.content_generation()));
-  for (v1::Outcome& part : *outcome.mutable_parts()) part = CountedFromOne(part);
+void HistoryChecker::AfterEntry(Position position, uint64_t floor) {
+  if (floor != FloorOf(IncarnationOf(position), UINT64_MAX)) floors_[IncarnationOf(position)][position] = floor;
+}
+
+uint64_t HistoryChecker::FloorOf(uint32_t incarnation, uint64_t instance) const {
+  const auto floors = floors_.find(incarnation);
+  if (floors == floors_.end()) return 0;
+  const auto later = floors->second.lower_bound(Position(instance));
+  return later == floors->second.begin() ? 0 : std::prev(later)->second;
+}
+
+v1::Outcome HistoryChecker::CountedFromOne(uint32_t incarnation, v1::Outcome outcome) const {
+  const uint64_t floor = FloorOf(incarnation, outcome.instance());
+  if (outcome.content_generation() != 0) outcome.set_content_generation(outcome.content_generation() - floor);
+  if (outcome.acl_generation() != 0) outcome.set_acl_generation(outcome.acl_generation() - floor);
+  for (v1::ChildStat& child : *outcome.mutable_children()) {
+    child.set_content_generation(child.content_generation() - FloorOf(incarnation, child.instance()));
+  }
+  for (v1::Outcome& part : *outcome.mutable_parts()) part = CountedFromOne(incarnation, part);
   return outcome;
 }
 
-v1::Command CountedFromOne(v1::Command command) {
-  command.set_generation(ChangesIn(command.generation()));
+// A comparison says nothing here if its node is not known yet, or if it is with an earlier node. state.model judges those.
+v1::Command HistoryChecker::CountedFromOne(uint32_t incarnation, uint32_t client, v1::Command command) {
+  const uint64_t instance = Of(incarnation).InstanceOf(client, HandleId(command.handle()));
+  const uint64_t floor = FloorOf(incarnation, instance);
+  command.set_compare(command.compare() && instance != 0 && command.generation() > floor);
+  command.set_generation(command.compare() ? command.generation() - floor : 0);
   for (auto* const parts : {command.mutable_guards(), command.mutable_parts(), command.mutable_otherwise()}) {
-    for (v1::Command& part : *parts) part = CountedFromOne(part);
+    for (v1::Command& part : *parts) part = CountedFromOne(incarnation, client, part);
   }
   return command;
-}
-
-}  // namespace
-
-void HistoryChecker::Restored(uint32_t incarnation, const std::vector<SavedFile>& files) {
-  for (const SavedFile& file : files) Of(incarnation).Inherit(file.node.path, CountedFromOne(file.read));
 }
 
 void HistoryChecker::Called(uint32_t incarnation, uint32_t client, CallId call, const v1::Command& command,
                             std::string_view path) {
   incarnations_.Put(client, call, incarnation);
-  if (incarnation <= 1) return Of(incarnation).Called(client, call, command, path);
-  Of(incarnation).Called(client, call, CountedFromOne(command), path);
+  if (!command.compare() && command.kind() != v1::BATCH) return Of(incarnation).Called(client, call, command, path);
+  Of(incarnation).Called(client, call, CountedFromOne(incarnation, client, command), path);
 }
 
 void HistoryChecker::Answered(Time at, uint32_t client, CallId call, const v1::Outcome& outcome) {
   const uint32_t incarnation = incarnations_.Take(client, call).value_or(0);
   History& history = Of(incarnation);
   reporter_->Judged("history.reply");
-  const auto anomaly =
-      incarnation <= 1 ? history.Answered(client, call, outcome) : history.Answered(client, call, CountedFromOne(outcome));
+  const auto anomaly = floors_.contains(incarnation) ? history.Answered(client, call, CountedFromOne(incarnation, outcome))
+                                                     : history.Answered(client, call, outcome);
   if (anomaly.has_value()) Report("history.reply", at, *anomaly);
 }
 

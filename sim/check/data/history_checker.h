@@ -27,6 +27,8 @@ class HistoryChecker {
   void MayBeFoundedWith(const std::string& path) { Of(1).MayBeFoundedWith(path); }
   // A later one starts with these.
   void Restored(uint32_t incarnation, const std::vector<SavedFile>& files);
+  // The entry at `position` has left the cell with this generation_floor().
+  void AfterEntry(Position position, uint64_t floor);
   void Called(uint32_t incarnation, uint32_t client, CallId call, const v1::Command& command, std::string_view path);
   void Answered(Time at, uint32_t client, CallId call, const v1::Outcome& outcome);
   void Stopped(uint32_t client);
@@ -40,6 +42,11 @@ class HistoryChecker {
 
  private:
   History& Of(uint32_t incarnation) { return histories_.try_emplace(incarnation, reads_).first->second; }
+  // A history counts the generations of each node from 1, so the floor above which the node began is taken off. cell.generation
+  // checks that floor.
+  uint64_t FloorOf(uint32_t incarnation, uint64_t instance) const;
+  v1::Outcome CountedFromOne(uint32_t incarnation, v1::Outcome outcome) const;
+  v1::Command CountedFromOne(uint32_t incarnation, uint32_t client, v1::Command command);
   void Report(const std::string& checker, Time at, const std::string& message);
 
   bool reads_;
@@ -47,6 +54,7 @@ class HistoryChecker {
   Reporter* reporter_;
   std::map<uint32_t, History> histories_;    // by incarnation
   ByClient<CallId, uint32_t> incarnations_;  // of unanswered calls
+  std::map<uint32_t, std::map<Position, uint64_t>> floors_;  // by incarnation, and by the entry after which each holds
   bool complete_ = true;
   uint64_t sums_unjudged_ = 0;
 };

@@ -24,6 +24,7 @@ bool MayReadAfterRestore(uint32_t incarnation, const v1::Outcome& response) {
   HistoryChecker checker(/*reads=*/true, {}, &reporter);
   SavedFile file{{}, FileWith(3, "saved")};
   file.node.path = "/f";
+  file.node.content_generation = 3;
   checker.Restored(2, {file});
   v1::Command get;
   get.set_kind(v1::GET_CONTENTS_AT);

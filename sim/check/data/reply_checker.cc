@@ -39,7 +39,7 @@ void ReplyChecker::CheckReads(Time at, LogIndex applied, const cell::Cell& cell,
 void ReplyChecker::CheckRead(Time at, const cell::Cell& cell, const v1::Reply& reply) {
   const v1::Outcome& outcome = reply.outcome();
   const SessionId session(reply.session());
-  if (outcome.seq() == 0 && outcome.handle() == 0 && outcome.permits() != 0) {
+  if (outcome.seq() == 0 && (outcome.handle() == 0 || AclChecker::CoversHandles(cell)) && outcome.permits() != 0) {
     acls_.CheckRead(at, cell, session, Position(outcome.instance()));
   }
   for (const v1::LockStatus& listed : outcome.locks()) {

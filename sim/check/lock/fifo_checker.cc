@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/base/command_facts.h"
+#include "sim/check/data/acl_checker.h"
 
 namespace bramah::sim {
 
@@ -44,10 +45,14 @@ void FifoChecker::Look(Time at, const cell::Cell& cell, const std::vector<cell::
   for (const cell::LockView& lock : locks) CheckLock(at, lock);
 }
 
-// Waiters go with their node.
+// Waiters go with their node, and with their right.
 void FifoChecker::LookUp(const cell::Cell& cell) {
   for (auto at = waiting_.begin(); at != waiting_.end();) {
     Waiter& waiter = at->second;
+    if (waiter.instance && AclChecker::HasLostWrite(cell, at->first.first, waiter.instance)) {
+      at = waiting_.erase(at);
+      continue;
+    }
     if (waiter.instance && !deleted_) {
       ++at;
       continue;

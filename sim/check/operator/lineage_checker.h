@@ -3,7 +3,7 @@
 //   cell.acknowledged_writes  a master that serves belongs to the one cell and has applied all that was acknowledged; a
 //                             backup holds all that was acknowledged before it began; a restored cell has the files of its
 //                             backup, no others, and no session
-//   cell.incarnation          the incarnation of a restored cell, and so each fencing token, exceeds all earlier ones; the
+//   cell.incarnation          the origin of a restored cell, and so each fencing token, exceeds all earlier ones; the
 //                             cell opens only after its wait; a replica that holds an acknowledged write knows its cell;
 //                             the generations of restored nodes exceed all earlier ones
 //   lock.delay                a restored cell has a lock-delay for each lock that was held with one, and it begins when the

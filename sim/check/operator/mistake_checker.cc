@@ -26,9 +26,9 @@ void MistakeChecker::Made(ReplicaId replica, Mistake mistake) {
   seen.other_list_at.reset();
 }
 
-void MistakeChecker::Booted(Time at, ReplicaId replica, bool may_found, bool with_all) {
+void MistakeChecker::Booted(Time at, ReplicaId replica, bool may_found, uint32_t awaited) {
   Of(replica).booted_at = at;
-  Of(replica).with_all = with_all;
+  Of(replica).awaited = awaited;
   Of(replica).may_found = may_found;
 }
 
@@ -177,11 +177,12 @@ void MistakeChecker::Acted(Time at, ReplicaId replica, const char* how) {
 }
 
 void MistakeChecker::CheckOnlyCell(Time at, ReplicaId replica, uint64_t cell_id) {
-  const auto survivor = std::ranges::find_if(seen_, [cell_id](const Seen& other) {
+  const auto awaited_end = seen_.begin() + Of(replica).awaited;
+  const auto survivor = std::find_if(seen_.begin(), awaited_end, [cell_id](const Seen& other) {
     return other.mistake == Mistake::kNone && other.cell_now != 0 && other.cell_now != cell_id;
   });
   reporter_->Judged("operator.founding");
-  if (survivor == seen_.end()) return;
+  if (survivor == awaited_end) return;
   reporter_->Report("operator.founding", at,
                     absl::StrCat("r", replica.value(), " founds a second cell, although r", survivor - seen_.begin() + 1,
                                  " has kept the first"));
@@ -191,7 +192,7 @@ void MistakeChecker::CheckOnlyCell(Time at, ReplicaId replica, uint64_t cell_id)
 void MistakeChecker::Founded(Time at, ReplicaId replica) {
   Seen& seen = Of(replica);
   const auto has_cell = [](const Seen& other) { return other.mistake == Mistake::kNone && other.cell_now != 0; };
-  seen.elected_late = seen.with_all && std::ranges::any_of(seen_, has_cell);
+  seen.elected_late = std::any_of(seen_.begin(), seen_.begin() + seen.awaited, has_cell);
   if (seen.elected_late && seen.mistake != Mistake::kNone) CheckOnlyCell(at, replica, /*cell_id=*/0);
   reporter_->Judged("operator.founding");
   if (!seen.may_found) {

@@ -34,8 +34,9 @@ class MistakeChecker {
 
   // From its next start on the replica runs with this mistake. kNone: the mistake was corrected.
   void Made(ReplicaId replica, Mistake mistake);
-  // `may_found`: false if it was told never to found a cell. `with_all`: it was told to found one only with all members.
-  void Booted(Time at, ReplicaId replica, bool may_found = true, bool with_all = false);
+  // `may_found`: false if it was told never to found a cell. `awaited`: it was told to found one only together with the
+  // replicas up to that number, as far as they run; 0: with a majority.
+  void Booted(Time at, ReplicaId replica, bool may_found = true, uint32_t awaited = 0);
   void Crashed(ReplicaId replica);
   // A message or a greeting of one replica reaches another; AfterStep of that step follows.
   void Delivered(ReplicaId from, ReplicaId to, const Message& message);
@@ -81,7 +82,7 @@ class MistakeChecker {
     bool ready = false;
     Time booted_at = 0;
     bool may_found = true;
-    bool with_all = false;
+    uint32_t awaited = 0;
     uint64_t boot = 0;     // as its greetings name it
     LogIndex commit;
     LogIndex boot_last;    // of its log

@@ -224,7 +224,7 @@ TEST_F(MistakeCheckerTest, FoundingWithAllMembersIsNeverExcusedWhileOneHasTheCel
   survivor.view().cell_id = 7;
   checker_.AfterStep(0, kR2, survivor.Step(), Effects());
   checker_.Made(kR1, Mistake::kEmptied);
-  checker_.Booted(0, kR1, /*may_found=*/true, /*with_all=*/true);
+  checker_.Booted(0, kR1, /*may_found=*/true, /*awaited=*/2);
   Step(0);
   Lead(2 * kSecond);
   EXPECT_EQ(Fired(), "operator.founding");
@@ -234,7 +234,7 @@ TEST_F(MistakeCheckerTest, AFounderThatIsElectedLateMustEndUpInTheFirstCell) {
   FakeReplica survivor;
   survivor.view().cell_id = 7;
   checker_.AfterStep(0, kR2, survivor.Step(), Effects());
-  checker_.Booted(0, kR1, /*may_found=*/true, /*with_all=*/true);
+  checker_.Booted(0, kR1, /*may_found=*/true, /*awaited=*/2);
   replica_.view().cell_id = 9;  // A restored cell has a new id, but no founding.
   Step(0);
   for (const uint64_t cell_id : {7, 8}) {

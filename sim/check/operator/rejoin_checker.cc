@@ -58,7 +58,8 @@ void CheckRejoin(Time at, const v1::Configuration& committed, const v1::StatusRe
     return;
   }
   const v1::Configuration& told = other.configuration();
-  const bool is_same_cell = own.cell_id() == other.cell_id() && own.configuration().incarnation() == told.incarnation();
+  const bool is_same_cell = own.cell_id() == other.cell_id() && own.configuration().incarnation() == told.incarnation() &&
+                            own.configuration().origin() == told.origin() && own.configuration().site() == told.site();
   const bool must_believe_other = is_same_cell || own.last_index() == 0;
   const bool has_lost_place = must_believe_other && HasUsedId(told, own.member()) && PlaceOf(told, own) == nullptr;
   JudgeRejoin(at, own.member(), FaultOfChoice(own.member(), other, chosen, has_lost_place), reporter);
@@ -67,7 +68,8 @@ void CheckRejoin(Time at, const v1::Configuration& committed, const v1::StatusRe
 void CheckRejoinAfterHalt(Time at, uint32_t id, HaltReason why, const v1::StatusReply& other, std::optional<uint32_t> chosen,
                           Reporter& reporter) {
   const bool must_keep_directory = why == HaltReason::kForeignDirectory || why == HaltReason::kDiskFailure ||
-                                   why == HaltReason::kDivergedState || why == HaltReason::kMisconfigured;
+                                   why == HaltReason::kDivergedState || why == HaltReason::kMisconfigured ||
+                                   why == HaltReason::kOriginalRuns;
   if (must_keep_directory) {
     JudgeRejoin(at, id, chosen.has_value() ? "gives up a directory that is not at fault" : "", reporter);
   } else {

@@ -165,6 +165,7 @@ absl::StatusOr<v1::Plan> DrawWholePlan(uint64_t seed, const PlanOptions& options
   if (settings.mixed) AddRegions(plan);
   if (IsQuiet(seed, options)) AddRemovalInLapse(plan);
   if (layers.operators) AddCopyOfCell(plan);
+  if (layers.operators) DrawFounding(plan);
   if (IsQuiet(seed, options)) DelayRequests(plan);
   if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
   return settings.work.operations == 0 ? plan : Expand(plan);

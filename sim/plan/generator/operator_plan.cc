@@ -28,6 +28,7 @@ enum OperatorDraw : uint64_t {
   kListenDraw,
   kCopyTimes,
   kPodOrderTimes,
+  kFoundingDraw,
 };
 
 // A mistake is drawn more often than the rest: it has more variants.
@@ -483,11 +484,25 @@ void DrawOperator(Settings& settings, v1::Plan& plan) {
 // The copy runs for the last seconds of the faults, by when pods may have rejoined and members may have changed.
 void AddCopyOfCell(v1::Plan& plan) {
   Author author(plan, kCopyTimes);
-  if (!author.dice().Hit(plan.pods() ? 600'000 : 50'000) || HasStranger(plan) || !plan.maintenance()) return;
+  const uint32_t chance = FoundersOf(plan) < plan.replicas() ? 150'000 : 50'000;  // A copy can add the spares.
+  if (!author.dice().Hit(plan.pods() ? 600'000 : chance) || HasStranger(plan) || !plan.maintenance()) return;
   constexpr int kQuietFaultsMax = 3;
   if (plan.knobs().durability() != v1::Knobs::ALWAYS || plan.fault_size() == kQuietFaultsMax) return;
-  const Duration length = std::min(plan.duration_ns() / 2, author.dice().In(4, 16) * ElectionMinOf(plan));
-  AddTimedFault(plan, v1::Fault::START_COPY, "r*", plan.duration_ns() - length, 0);
+  const Duration length = std::min(plan.duration_ns() / 2, author.dice().In(8, 32) * ElectionMinOf(plan));
+  const int64_t kept = author.dice().In(0, FoundersOf(plan));
+  const bool keeps = author.dice().Hit(300'000);
+  v1::Fault& copy = AddTimedFault(plan, v1::Fault::START_COPY, "r*", plan.duration_ns() - length, 0);
+  if (keeps) copy.set_amount(kept == 0 ? plan.replicas() + 1 : static_cast<uint64_t>(kept));
+}
+
+// Such a cell would never be founded without one of its founders, or with the lists of another cell.
+void DrawFounding(v1::Plan& plan) {
+  const auto may_prevent = [](const v1::Fault& fault) {
+    return fault.kind() == v1::Fault::STOP_REPLICA || fault.kind() == v1::Fault::WRONG_MEMBERS ||
+           fault.kind() == v1::Fault::STRANGER;
+  };
+  const bool with_all = Dice(plan.seed(), Stream::kOperator, kFoundingDraw).Hit(500'000);
+  plan.set_found_with_all(with_all && !plan.pods() && std::ranges::none_of(plan.fault(), may_prevent));
 }
 
 void AddOperator(const Settings& settings, v1::Plan& plan) {

@@ -251,6 +251,8 @@ void DrawOperator(Settings& settings, v1::Plan& plan);
 void AddOperator(const Settings& settings, v1::Plan& plan);
 // May start a copy of the cell beside it. Call it last, because the other parts would take it for an operator's story.
 void AddCopyOfCell(v1::Plan& plan);
+// Chooses whether the cell is founded with all founders. Call it when all faults are drawn.
+void DrawFounding(v1::Plan& plan);
 // An operator who lets replicas join and leave: members_change_every, disks_lost_ppm.
 void AddMemberChanges(const Settings& settings, v1::Plan& plan);
 

@@ -5,38 +5,6 @@
 #include "absl/strings/str_cat.h"
 
 namespace bramah::sim {
-namespace {
-
-// The links on which a replica relays for ZooKeeper clients have ids from here on.
-constexpr uint64_t kZkRelayConnIdMin = uint64_t{1} << 62;
-
-// Returns the endpoints at which the step dials members. A ZooKeeper relay is exempt, because it dials the address at which the
-// master is connected already.
-std::vector<std::string> MembersDialledBy(const ProcessStep& step) {
-  std::vector<std::string> endpoints;
-  for (const Effects::Ref ref : step.effects.ops()) {
-    if (ref.op != Effects::Op::kConnect) continue;
-    const auto& dial = step.effects.connect(ref);
-    if (dial.hello.dialled() != 0 && dial.conn.value() < kZkRelayConnIdMin) endpoints.push_back(dial.endpoint);
-  }
-  return endpoints;
-}
-
-// Returns the endpoints to which the step sends clients.
-std::vector<std::string> EndpointsToldBy(const ProcessStep& step) {
-  std::vector<std::string> endpoints;
-  const auto add = [&endpoints](ConnId, const auto& reply) {
-    if (!reply.has_located()) return;
-    endpoints.push_back(reply.located().endpoint());
-    endpoints.insert(endpoints.end(), reply.located().members().begin(), reply.located().members().end());
-  };
-  step.ForEachSent<v1::Reply>(add);
-  step.ForEachSent<v1::KeepAliveReply>(add);
-  step.ForEachSent<v1::CreateSessionReply>(add);
-  return endpoints;
-}
-
-}  // namespace
 
 void AddressChecker::DeliveredToClient(Time at, ProcessId from, ProcessId to, const Message& message) {
   if (world_.IsStranger(from) && settings_.strangers_come_later) {
@@ -72,7 +40,6 @@ void AddressChecker::ProxyRenewed(Seekers& seekers, ProcessId master, const v1::
 
 void AddressChecker::AfterStep(ProcessId process, const ProcessStep& step) {
   if (settings_.resolver_fails) CheckNames(process, step);
-  if (settings_.moves && world_.IsReplica(process) && step.server->ready) CheckRelocated(process, step);
   if (!settings_.seed_list || step.client == nullptr) return;
   CheckRecord(process, step);
   Seekers& seekers = seekers_[process];
@@ -149,51 +116,6 @@ void AddressChecker::CheckProxyDial(Time at, ProcessId process, const std::strin
     if (dials <= 9 * world_.replicas()) continue;
     reporter_->Report("name.latest_members", at,
                       absl::StrCat(world_.NameOf(process), " has dialled ", dials, " times, but never its member ", member));
-  }
-}
-
-std::set<std::string> AddressChecker::ForbiddenEndpoints(ProcessId process, const v1::Configuration& recorded) const {
-  const auto& given = nodes_.ConfigOf(process).bootstrap.members();
-  std::set<std::string> contradicted;
-  std::set<std::string> unnamed;
-  bool is_elsewhere = false;
-  for (const v1::Member& member : recorded.members()) {
-    const auto entry = std::ranges::find(given, member.id(), &v1::Member::id);
-    if (entry == given.end()) unnamed.insert(member.endpoint());
-    if (entry == given.end() || entry->endpoint() == member.endpoint()) continue;
-    contradicted.insert(member.endpoint());
-    if (member.id() == process + 1) is_elsewhere = member.endpoint() != world_.EndpointAt(process);
-  }
-  if (!is_elsewhere) return {};
-  if (std::ssize(contradicted) + std::ssize(unnamed) == recorded.members_size()) contradicted.merge(unnamed);
-  return contradicted;
-}
-
-void AddressChecker::CheckRelocated(ProcessId process, const ProcessStep& step) {
-  const auto check = [&](const std::vector<std::string>& endpoints, const char* verb) {
-    if (endpoints.empty()) return;
-    if (step.Has(CoreEvent::kMembersChanged)) return step.NotJudged("operator.relocated", "the members change during the step");
-    step.Judged("operator.relocated");
-    const std::set<std::string> forbidden = ForbiddenEndpoints(process, *step.server->configuration);
-    const auto used = std::ranges::find_first_of(endpoints, forbidden);
-    if (used == endpoints.end()) return;
-    step.Report("operator.relocated", absl::StrCat(verb, " ", *used, ", where the original of a copied cell would run"));
-  };
-  check(MembersDialledBy(step), "dials");
-  check(EndpointsToldBy(step), "sends a client to");
-}
-
-// A copy has no clients, so it is asked for its status whenever it reports an event.
-void AddressChecker::AfterCopyStep(ProcessId process, const ProcessStep& step) {
-  std::vector<std::string> endpoints = MembersDialledBy(step);
-  if (!step.effects.events().empty()) {
-    const v1::StatusReply status = static_cast<const ServerNode*>(world_.NodeOf(process))->server().Status(step.local);
-    endpoints.push_back(status.master_endpoint());
-    for (const v1::Member& member : status.configuration().members()) endpoints.push_back(member.endpoint());
-  }
-  for (const std::string& endpoint : endpoints) {
-    step.Judged("operator.relocated");
-    if (endpoint.starts_with('r')) return step.Report("operator.relocated", "is a copy, but uses its original at " + endpoint);
   }
 }
 

@@ -1,5 +1,5 @@
-// AddressChecker checks which addresses processes dial, and whom they accept there [D-82, D-100, D-121]. Each promise is followed
-// by the shortest run that breaks it.
+// AddressChecker checks which addresses processes dial, and whom they accept there [D-100, D-121]. Each promise is followed by
+// the shortest run that breaks it.
 //
 //   name.same_cell       A process that a cell has served uses no other cell at its addresses.
 //                        r1 serves c1, r1's address passes to a foreign cell, and c1 gets a session there.
@@ -8,16 +8,10 @@
 //   name.last_address    Whatever the resolver does, every second dial of a name goes to the address where it was reached. If the
 //                        server has moved, one of three dials goes to the resolver's answer.
 //                        c1 reaches r1, the resolver begins to give a wrong address for r1, and c1 dials that twice.
-//   operator.relocated   A replica that is not where its log has it neither dials nor hands out a recorded endpoint that its
-//                        member list contradicts. A copy of a cell uses no endpoint of its original.
-//                        A copy of r1's directory is started at another address, and dials the original r2.
 //
-// The first three are checked only in plans with the matching field of AddressSettings: `strangers_come_later`, `seed_list` and
+// They are checked only in plans with the matching field of AddressSettings: `strangers_come_later`, `seed_list` and
 // `resolver_fails`. A dial is not judged for name.last_address once its name has led to another server for a minute, because that
-// cannot be told from a replacement. A step that changes the members is not judged for operator.relocated, because it may act on
-// either list. The checker silently accepts the dials of a process that knows no members yet, the dials of ZooKeeper relays, the
-// queries with which a replica looks for itself, and what a replica does that is not in its own configuration, unless it is a
-// copy.
+// cannot be told from a replacement. The checker silently accepts the dials of a process that knows no members yet.
 #ifndef BRAMAH_SIM_RUN_CHECKS_ADDRESS_CHECKER_H_
 #define BRAMAH_SIM_RUN_CHECKS_ADDRESS_CHECKER_H_
 
@@ -37,16 +31,14 @@ namespace bramah::sim {
 class AddressChecker {
  public:
   // The arguments outlive the checker.
-  AddressChecker(const AddressSettings& settings, const World& world, Nodes& nodes, Reporter* reporter)
-      : settings_(settings), world_(world), nodes_(nodes), reporter_(reporter), seekers_(world.processes_with_strangers()) {}
+  AddressChecker(const AddressSettings& settings, const World& world, Reporter* reporter)
+      : settings_(settings), world_(world), reporter_(reporter), seekers_(world.processes_with_strangers()) {}
 
   void Booted(ProcessId process) { seekers_[process] = {}; }
   // Call this before the step in which the client or proxy `to` takes the message.
   void DeliveredToClient(Time at, ProcessId from, ProcessId to, const Message& message);
   // Call this after each step of a replica or client of the cell under test.
   void AfterStep(ProcessId process, const ProcessStep& step);
-  // Call this after each step of a copy.
-  void AfterCopyStep(ProcessId process, const ProcessStep& step);
 
  private:
   // A client or a proxy in its search for the master.
@@ -73,14 +65,9 @@ class AddressChecker {
   void CheckDial(Time at, ProcessId process, Seeker& seeker, const std::string& endpoint);
   // Checks that a proxy does not keep passing over one of the members.
   void CheckProxyDial(Time at, ProcessId process, const std::string& endpoint);
-  // Checks operator.relocated for a replica of the cell under test.
-  void CheckRelocated(ProcessId process, const ProcessStep& step);
-  // Returns the recorded endpoints that this replica must not use.
-  std::set<std::string> ForbiddenEndpoints(ProcessId process, const v1::Configuration& recorded) const;
 
   const AddressSettings& settings_;
   const World& world_;
-  Nodes& nodes_;
   Reporter* reporter_;
   std::vector<Seekers> seekers_;  // Indexed by ProcessId.
 };

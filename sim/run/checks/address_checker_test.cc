@@ -21,10 +21,7 @@ class AddressCheckerTest : public testing::Test {
   static constexpr ProcessId kC2 = 4;
   static constexpr ProcessId kS1 = 5;
 
-  AddressCheckerTest() {
-    server_.configuration = &recorded_;
-    client_.record = &record_;
-  }
+  AddressCheckerTest() { client_.record = &record_; }
 
   std::string Reported() {
     const std::optional<Violation> first = std::exchange(reporter_, Reporter()).first();
@@ -62,19 +59,13 @@ class AddressCheckerTest : public testing::Test {
     out_.Connect(ConnId(1), endpoint).set_proxy("c1");
     return Take(kC1);
   }
-  std::string ReplicaDials(const std::string& endpoint) {
-    out_.Connect(ConnId(1), endpoint).set_dialled(2);
-    return Take(kR1);
-  }
 
   const v1::Plan plan_ =
       ParsePlan(R"(version: 1 duration_ns: 1000 replicas: 3 clients: 2 fault { kind: STRANGER from: "c1" to: "r2" })").value();
   AddressSettings settings_{.seed_list = true, .strangers_come_later = true};
-  Nodes nodes_{plan_};
   World world_{plan_, nullptr, nullptr};
   Reporter reporter_;
-  AddressChecker checker_{settings_, world_, nodes_, &reporter_};
-  v1::Configuration recorded_;
+  AddressChecker checker_{settings_, world_, &reporter_};
   v1::CellRecord record_;
   replica::ServerView server_;
   client::ClientView client_;
@@ -118,44 +109,6 @@ TEST_F(AddressCheckerTest, AProxyGivesEachMemberItsTurn) {
   EXPECT_EQ(Send(kR1, kC1, relay), "");
   for (int dial = 0; dial < 27; ++dial) EXPECT_EQ(ProxyDials("r1"), "");
   EXPECT_EQ(ProxyDials("r1"), "name.latest_members: c1 has dialled 28 times, but never its member r2");
-}
-
-TEST_F(AddressCheckerTest, AReplicaThatIsElsewhereUsesNoRecordedAddressThatItsListContradicts) {
-  settings_.moves = server_.ready = true;
-  recorded_ = nodes_.ConfigOf(kR1).bootstrap;
-  recorded_.mutable_members(1)->set_endpoint("old2");
-  EXPECT_EQ(ReplicaDials("old2"), "");
-  recorded_.mutable_members(0)->set_endpoint("old1");
-  EXPECT_EQ(ReplicaDials("r2"), "");
-  EXPECT_THAT(ReplicaDials("old2"), testing::HasSubstr("dials old2"));
-  out_.Send<v1::Reply>(ConnId(2)).mutable_located()->set_endpoint("old2");
-  EXPECT_THAT(Take(kR1), testing::HasSubstr("sends a client to old2"));
-
-  v1::Member& unnamed = *recorded_.add_members();
-  unnamed.set_id(19);
-  unnamed.set_endpoint("old19");
-  EXPECT_EQ(ReplicaDials("old19"), "");
-  recorded_.mutable_members(2)->set_endpoint("old3");
-  EXPECT_THAT(ReplicaDials("old19"), testing::StartsWith("operator.relocated: "));
-}
-
-TEST_F(AddressCheckerTest, AStepThatChangesTheMembersMayActOnTheFormerOnes) {
-  settings_.moves = server_.ready = true;
-  recorded_ = nodes_.ConfigOf(kR1).bootstrap;
-  recorded_.mutable_members(0)->set_endpoint("old1");
-  recorded_.mutable_members(1)->set_endpoint("old2");
-  out_.Event(CoreEvent::kMembersChanged);
-  EXPECT_EQ(ReplicaDials("old2"), "");
-  EXPECT_THAT(ReplicaDials("old2"), testing::HasSubstr("dials old2"));
-}
-
-TEST_F(AddressCheckerTest, ACopyDialsNoReplicaOfItsOriginal) {
-  for (const std::string endpoint : {"s2", "r2"}) {
-    out_.Connect(ConnId(1), endpoint).set_dialled(2);
-    const Input input = TimerFired{};
-    checker_.AfterCopyStep(kS1, {{{&reporter_, {}, 0}, 0, /*doubted=*/false, ReplicaId(), input, out_}, 0, 1, &server_, nullptr});
-    EXPECT_EQ(Reported().starts_with("operator.relocated: "), endpoint == "r2");
-  }
 }
 
 TEST_F(AddressCheckerTest, OneOfThreeDialsFollowsANameThatHasMoved) {

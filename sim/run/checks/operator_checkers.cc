@@ -48,7 +48,9 @@ OperatorCheckers::OperatorCheckers(const OperatorSettings& settings, Nodes& node
 
 void OperatorCheckers::Booted(Time at, ReplicaId replica) {
   const replica::ServerConfig& config = nodes_.ConfigOf(replica.value() - 1);
-  mistakes_.Booted(at, replica, config.founding.allowed, config.founding.with_all);
+  // Each pod is at the address of a founder, whatever its id.
+  const auto founders = config.dialling.slot != 0 ? settings_.replicas : static_cast<uint32_t>(config.bootstrap.members_size());
+  mistakes_.Booted(at, replica, config.founding.allowed, config.founding.with_all ? std::min(founders, settings_.replicas) : 0);
 }
 
 void OperatorCheckers::Delivered(Time at, ReplicaId from, ReplicaId to, const Message& message) {
@@ -123,7 +125,8 @@ void OperatorCheckers::Lifted() {
 
 void OperatorCheckers::Restored(Time at, const backup::Backup& from, const backup::Founder& founder,
                                 const std::vector<FileOp>& ops, bool at_once) {
-  checkers_.Restored(at, founder.incarnation, founder.id, ops, forked());
+  const uint32_t incarnation = IncarnationOf(Position(founder.origin));
+  checkers_.Restored(at, incarnation, founder.id, ops, forked());
   // A fork that was founded by replicas with wrong members has no operators.
   const bool open_to_all = forked() && from.cell.EveryoneOperates();
   former_orders_[incarnation_] = forked() ? nullptr : std::move(orders_);
@@ -131,11 +134,11 @@ void OperatorCheckers::Restored(Time at, const backup::Backup& from, const backu
   mistakes_.Restored();
   excused_ = false;
   replaced_at_.emplace(at, incarnation_);
-  incarnation_ = founder.incarnation;
+  incarnation_ = incarnation;
   grants_.Restoring(at);
   lineage_.StaysClosed(at + (at_once ? 0 : settings_.opening_wait));
   lineage_.StaysClosedToZooKeeper(at + (at_once ? 0 : settings_.zookeeper_opening_wait));
-  lineage_.Restored(at, founder.incarnation, from.cell.id(), from.meta.index, SavedFilesOf(from.cell));
+  lineage_.Restored(at, incarnation, from.cell.id(), from.meta.index, SavedFilesOf(from.cell));
   grants_.Restored(at);
 }
 

@@ -48,8 +48,6 @@ CauseSettings CauseSettingsOf(const v1::Plan& plan) {
   const TightLimits limits = LimitsOf(plan);
   CauseSettings settings;
   settings.replicas = plan.replicas();
-  settings.founders = FoundersOf(plan);
-  settings.moves = std::ranges::count(plan.fault(), v1::Fault::MOVE, &v1::Fault::kind);
   settings.clients = plan.clients();
   settings.proxies = plan.proxies();
   settings.superuser_until = plan.superuser_until_ns();
@@ -122,7 +120,6 @@ AddressSettings AddressSettingsOf(const v1::Plan& plan) {
   const auto has_fault = [&plan](v1::Fault::Kind kind) { return std::ranges::count(plan.fault(), kind, &v1::Fault::kind) > 0; };
   return {.seed_list = plan.seed_list(),
           .strangers_come_later = plan.strangers_come_later(),
-          .moves = has_fault(v1::Fault::MOVE) || HasCopy(plan),
           .resolver_fails = has_fault(v1::Fault::RESOLVER)};
 }
 

@@ -43,7 +43,6 @@ struct OperatorSettings {
 struct AddressSettings {
   bool seed_list = false;             // Clients know only some members at first.
   bool strangers_come_later = false;  // No process meets a foreign cell before its own has served it.
-  bool moves = false;                 // Some replica, or a copy of it, gets another address.
   bool resolver_fails = false;        // The plan has a RESOLVER fault.
 };
 

@@ -62,8 +62,8 @@ void CheckerSuite::Attach(World& world, RecordState record) {
   zookeeper_ = std::make_unique<ZooKeeperClients>(world.plan(), world, reporter_, &grants_, observed);
   disruptions_ = std::make_unique<Disruptions>(&world);
   const AddressSettings& addresses = settings_.addresses;
-  if (addresses.seed_list || addresses.strangers_come_later || addresses.moves || addresses.resolver_fails) {
-    addresses_ = std::make_unique<AddressChecker>(addresses, world, nodes_, reporter_);
+  if (addresses.seed_list || addresses.strangers_come_later || addresses.resolver_fails) {
+    addresses_ = std::make_unique<AddressChecker>(addresses, world, reporter_);
   }
   holders_ = std::make_unique<HolderChecker>(world, reporter_);
   if (world.plan().maintenance()) trials_ = std::make_unique<Trials>(world, nodes_, reporter_);
@@ -134,7 +134,7 @@ void CheckerSuite::Stepped(Time at, ProcessId process, const Node& node, const I
   if (name.kind == ProcessName::kReplica) CheckReplica(process, step);
   if (name.kind == ProcessName::kClient) CheckClient(static_cast<const ClientNode&>(node), step);
   if (state.leases.has_value()) state.leases->AfterStep(step);
-  if (world_->IsCopy(process)) return addresses_->AfterCopyStep(process, step);
+  if (world_->IsCopy(process)) return;
   if (foreign) return foreign_->AfterStep(at, name.replica(), *step.server, effects);
   if (!reporter_->failed()) CheckCauses(process, step);
   if (addresses_ != nullptr) addresses_->AfterStep(process, step);
@@ -146,6 +146,7 @@ void CheckerSuite::CheckReplica(ProcessId process, const ProcessStep& step) {
   const ReplicaId replica(step.number);
   const replica::ServerView& view = *step.server;
   processes_[process].in_service = view.ready;
+  original_.AfterStep(step.at, replica, view);
   operators_.AfterStep(step);
   const bool busy = world_->IsBusy(process);
   if (busy) causes_.Busy(NameOf(process));
@@ -249,7 +250,8 @@ void CheckerSuite::NoteStall(Time at, ProcessId process) {
 }
 
 void CheckerSuite::HaltedForGood(Time at, ProcessId process, HaltReason why, const std::string& detail) {
-  if (world_->IsCopy(process)) return reporter_->NotJudged("cause.halt", "a copy may have inherited the damage of its original");
+  if (world_->IsCopy(process))
+    return reporter_->NotJudged("cause.halt", "a copy stops beside its original, or at damage that it has inherited");
   reporter_->Judged("cause.halt");
   // A replica in service has its state in memory, and must heal a damaged file [ST-21].
   const std::string_view checker = processes_[process].in_service ? "cause.halt" : CheckerOfHalt(why);
@@ -342,8 +344,10 @@ void CheckerSuite::Delivered(Time at, ProcessId from, ProcessId to, const Messag
   const ProcessName receiver = NameOf(to);
   if (receiver.kind == ProcessName::kReplica) {
     if (sender_.kind == ProcessName::kReplica) operators_.Delivered(at, sender_.replica(), receiver.replica(), message);
+    if (world_->IsCopy(from)) original_.DeliveredToReplica(world_->NameOf(from), *world_->NodeOf(to)->server_view());
     causes_.DeliveredToReplica(*world_->NodeOf(to)->server_view(), message);
   } else if (receiver.kind == ProcessName::kClient) {
+    if (world_->IsCopy(from)) original_.DeliveredToClient(at, world_->NameOf(from), world_->NameOf(to), message.kind);
     causes_.DeliveredToClient(at, receiver.number, message);
     if (addresses_ != nullptr) addresses_->DeliveredToClient(at, from, to, message);
   }

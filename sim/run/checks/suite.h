@@ -37,6 +37,7 @@
 #include "sim/run/checks/disruptions.h"
 #include "sim/run/checks/holder_checker.h"
 #include "sim/run/checks/operator_checkers.h"
+#include "sim/run/checks/original_checker.h"
 #include "sim/run/checks/settings.h"
 #include "sim/run/checks/zookeeper_clients.h"
 #include "sim/run/grants.h"
@@ -146,6 +147,7 @@ class CheckerSuite final : public Observer {
   std::vector<ProcessState> processes_;  // Indexed by ProcessId.
   std::unique_ptr<ZooKeeperClients> zookeeper_;
   std::unique_ptr<Disruptions> disruptions_;
+  OriginalChecker original_{reporter_};
   std::unique_ptr<AddressChecker> addresses_;  // Null unless the plan changes or hides addresses.
   std::unique_ptr<HolderChecker> holders_;
   std::unique_ptr<Trials> trials_;            // Null unless the plan has `maintenance`.

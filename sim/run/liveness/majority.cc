@@ -104,9 +104,9 @@ std::vector<ProcessId> MajorityChecker::FindMajority(Time since, bool may_found)
   return {};
 }
 
-// Pods found a cell only if all of them have met while they were empty [D-126].
+// With --found-with all, founders create a cell only if all of them have met while they were empty [D-126].
 bool MajorityChecker::AreFoundersMet(Time since) const {
-  const uint32_t needed = world_.plan().pods() ? FoundersOf(world_.plan()) : 0;
+  const uint32_t needed = FoundsWithAll(world_.plan()) ? FoundersOf(world_.plan()) : 0;
   for (ProcessId a = 0; a < needed; ++a) {
     if (health_.Since(a) > since || ServerAt(world_, a)->log->last()) return false;
     for (ProcessId b = 0; b < a; ++b) {

@@ -43,7 +43,7 @@ class WorkAfterRestore : public Observer {
 // The others belong to services or to plans with programs, which have their own test, or judge a run as a whole.
 bool HasCasesInSwarm(std::string_view checker) {
   const std::set<std::string_view> others = {"service", "name", "library", "mirror", "dns", "trace", "core", "resource", "plan"};
-  return !others.contains(checker.substr(0, checker.find('.'))) && checker != "operator.relocated";
+  return !others.contains(checker.substr(0, checker.find('.')));
 }
 
 class CheckerFloors {

@@ -36,6 +36,7 @@ v1::Hello HelloOfTrialLeader(const replica::ServerConfig& config, const replica:
   hello.set_cell(config.cell);
   hello.set_cell_id(view.cell_id);
   hello.set_incarnation(view.configuration->incarnation());
+  hello.set_origin(view.configuration->origin());
   hello.set_member(member.id());
   hello.set_disk_high(member.disk_high());
   hello.set_disk_low(member.disk_low());

@@ -150,6 +150,7 @@ Batch::Result Describe(const v1::Outcome& outcome) {
     result.generations.push_back(GenerationOf(part));
     result.values.push_back(ValueOf(part));
     result.instances.push_back(part.instance());
+    result.created.push_back(part.created());
   }
   return result;
 }

@@ -87,6 +87,10 @@ Pending<std::vector<Entry>> ListAt(const std::shared_ptr<SessionLink>& link, std
   return Look<std::vector<Entry>>(link, v1::READ_DIR_AT, path, options, EntriesOf);
 }
 
+Pending<Stat> StatAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const ReadOptions& options) {
+  return Look<Stat>(link, v1::GET_STAT_AT, path, options, StatOf);
+}
+
 Pending<std::vector<DetailedEntry>> ListDetailed(Session& session, std::string_view path) {
   const auto entries_of = [](const v1::Outcome& outcome) {
     std::vector<DetailedEntry> entries;
@@ -131,9 +135,7 @@ absl::StatusOr<Stat> Session::GetStat(std::string_view path, const ReadOptions& 
   return WaitUnless(PeekAt(link_, v1::GET_STAT_AT, path, options, StatOf), [&] { return GetStatAsync(path, options); });
 }
 
-Pending<Stat> Session::GetStatAsync(std::string_view path, const ReadOptions& options) {
-  return Look<Stat>(link_, v1::GET_STAT_AT, path, options, StatOf);
-}
+Pending<Stat> Session::GetStatAsync(std::string_view path, const ReadOptions& options) { return StatAt(link_, path, options); }
 
 absl::StatusOr<std::vector<Entry>> Session::List(std::string_view path, const ReadOptions& options) {
   return WaitUnless(PeekAt(link_, v1::READ_DIR_AT, path, options, EntriesOf), [&] { return ListAsync(path, options); });
@@ -151,7 +153,11 @@ Pending<uint64_t> Session::WriteAsync(std::string_view path, std::string_view co
   if (options.sequencer.has_value()) return CommitOne(link_, Batch().Write(path, contents, options));
   v1::Command write = WriteOf(v1::SET_CONTENTS_AT, contents, options);
   if (!options.generation.has_value()) write.set_open_flags(v1::OPEN_MAY_CREATE);
-  return ChangeAt<uint64_t>(link_, std::move(write), path, GenerationOf, options.parents ? kPathDepthMax : 0);
+  const auto read = [created = options.created](const v1::Outcome& outcome) {
+    if (created != nullptr) *created = outcome.created();
+    return GenerationOf(outcome);
+  };
+  return ChangeAt<uint64_t>(link_, std::move(write), path, read, options.parents ? kPathDepthMax : 0);
 }
 
 absl::StatusOr<int64_t> Session::Add(std::string_view path, int64_t delta, const Bounds& bounds, uint64_t* generation) {

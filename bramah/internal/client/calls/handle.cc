@@ -38,7 +38,7 @@ std::optional<Happening> HappeningOf(const CoreEvent& event) {
   switch (event.kind) {
     case CoreEvent::kContentsModified: return Happening{kContentsChanged, event.content_generation};
     case CoreEvent::kChildrenChanged: return Happening{kChildrenChanged, event.generation.value()};
-    case CoreEvent::kHandleInvalid: return Happening{kRemoved};
+    case CoreEvent::kHandleInvalid: return Happening{event.code == v1::PERMISSION_DENIED ? kAccessLost : kRemoved};
     case CoreEvent::kLockAcquired: return Happening{kLockAcquired, event.generation.value()};
     case CoreEvent::kLockRequested: return Happening{kLockRequested};
     case CoreEvent::kMasterFailedOver: return Happening{kMasterChanged};
@@ -78,7 +78,7 @@ void ListenTo(OpenHandle& handle, uint32_t events, const std::function<void(cons
   handle.callbacks = handle.link->MakeCallbacks();
   handle.link->Listen(handle.id, [events, on_event, callbacks = handle.callbacks](const CoreEvent& event) {
     const std::optional<Happening> happening = HappeningOf(event);
-    if (happening.has_value() && (happening->event & events) != 0)
+    if (happening.has_value() && (happening->event & (events | kAccessLost)) != 0)
       callbacks->Run([on_event, happening] { on_event(*happening); });
   });
 }
@@ -128,8 +128,11 @@ absl::StatusOr<Handle> Handle::Open(Session& session, std::string_view path, con
 }
 
 Pending<Handle> Handle::OpenAsync(Session& session, std::string_view path, const OpenOptions& options) {
+  return OpenAt(Internal::LinkOf(session), path, options);
+}
+
+Pending<Handle> OpenAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const OpenOptions& options) {
   v1::Command open = CommandOf(v1::OPEN);
-  const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
   const absl::Status status = Prepare(link, path, &open);
   return status.ok() ? OpenAs(link, std::move(open), std::string(path), options) : Failed<Handle>(link, status);
 }

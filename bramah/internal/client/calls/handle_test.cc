@@ -111,7 +111,7 @@ TEST_F(LibraryCell, AclsDecideWhoMayRead) {
   uint64_t generation = 0;
   ASSERT_TRUE(file->SetAcl({.read = "friends"}, {.generation = 1}, &generation).ok());
   EXPECT_EQ(generation, 2u);
-  EXPECT_EQ(file->GetStat()->acl.read, "friends");
+  EXPECT_TRUE(absl::IsPermissionDenied(file->GetStat().status()));
   EXPECT_TRUE(absl::IsPermissionDenied(session.Read("/ls/local/a").status()));
 }
 

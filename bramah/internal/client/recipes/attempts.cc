@@ -116,7 +116,8 @@ class Member : public std::enable_shared_from_this<Member> {
     link->Listen(file_->id, [weak = weak_from_this()](const CoreEvent& event) {
       const std::shared_ptr<Member> self = weak.lock();
       if (self == nullptr || self->file_ == nullptr || event.kind != CoreEvent::kHandleInvalid) return;
-      self->Fail(StatusOf(v1::STALE_HANDLE, std::exchange(self->file_, nullptr)->name));
+      const v1::Code why = event.code == v1::PERMISSION_DENIED ? event.code : v1::STALE_HANDLE;
+      self->Fail(StatusOf(why, std::exchange(self->file_, nullptr)->name));
     });
     tell_(absl::OkStatus());
   }

@@ -26,7 +26,7 @@ void ClientSessionChecker::CheckEvents(const ProcessStep& step) {
   if (failed_over && !step.Has(CoreEvent::kMasterFailedOver)) step.Report("event.delivery", "is not told of a failover");
 
   const bool opened = alive && !was_alive;
-  if (opened && view.record->incarnation() != IncarnationOf(view.session)) {
+  if (opened && IncarnationOfCell(*view.record) != IncarnationOf(view.session)) {
     step.Report("cause.feature/cell_recorded", "has not recorded the cell of its session");
   }
 }

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "core/base/time_text.h"
 #include "core/client/calls/handle_ids.h"
+#include "sim/check/data/acl_checker.h"
 
 namespace bramah::sim {
 
@@ -27,12 +28,16 @@ void EventDeadlineChecker::AfterEntry(const AppliedEntry& entry, const cell::Cel
   if (is_new_node) return;
   const lock::Node* const node = cell.tree().Find(change.instance);
   const bool by_own_session = entry.command.session() == session.value();
+  const bool is_denied = AclChecker::HasLostRead(cell, session, change.instance);
   for (const auto& [id, handle] : watcher->handles()) {
     if (handle.instance != change.instance) continue;
     // A handle learns of its own change from the reply [D-23]. A batch may use any handle of its session.
     if (by_own_session && (entry.command.handle() == id.value() || entry.command.kind() == v1::BATCH)) continue;
     const auto owe_if_watched = [&, id = id, watched = handle.events](v1::EventKind kind, uint64_t number) {
-      if ((watched & kind) != 0) Owe(entry, {entry.at, session, id, kind, number});
+      if ((watched & kind) == 0) return;
+      // Instead of the event, a handle without the right has to learn that its subscription has ended.
+      if (is_denied) return owed_.push_back({entry.at, session, id, v1::EVENT_DENIED, 0});
+      Owe(entry, {entry.at, session, id, kind, number});
     };
     if (node == nullptr) {
       owe_if_watched(v1::EVENT_HANDLE_INVALID, 0);
@@ -90,6 +95,8 @@ bool EventDeadlineChecker::IsServedSince(const ProcessStep& step, Time since) co
 }
 
 bool EventDeadlineChecker::IsTold(const OwedEvent& owed, const client::Watch& watch) const {
+  // After a loss of events, the right may have returned before the library has looked.
+  if (owed.kind == v1::EVENT_DENIED) return watch.gone || events_lost_at_ >= 0;
   if (watch.gone || (watch.events & owed.kind) == 0) return true;
   if (owed.kind == v1::EVENT_HANDLE_INVALID) return false;
   if (owed.kind == v1::EVENT_CONTENTS) return watch.content_generation >= owed.number;

@@ -40,12 +40,10 @@ Touches CachePremiseChecker::Dependencies(const Question& question, const v1::Ou
   if (answer.code() != v1::OK) return {{AbsenceId(question.path), v1::CACHE_ABSENCE}};
   const v1::CommandKind kind = ThroughHandle(question.kind);
   const bool has_stat = kind == v1::GET_STAT || (kind == v1::GET_CONTENTS && question.with_stat);
-  // An OPEN and a read by path are permitted by the node's ACL names, which belong to CACHE_STAT.
-  const bool uses_acl_names = kind == v1::OPEN || Is(question.kind, Fact::kAtPath);
-  uint32_t classes = 0;
+  // Every answer is permitted by the node's ACL names, which belong to CACHE_STAT.
+  uint32_t classes = v1::CACHE_STAT;
   if (kind == v1::GET_CONTENTS) classes |= v1::CACHE_DATA;
   if (has_stat) classes |= v1::CACHE_LOCK_STATE;
-  if (has_stat || uses_acl_names) classes |= v1::CACHE_STAT;
   if (answer.directory() && (has_stat || kind != v1::GET_CONTENTS)) classes |= v1::CACHE_CHILDREN;
 
   Touches needed = {{answer.instance(), classes}};
@@ -65,8 +63,7 @@ void CachePremiseChecker::AddAclFiles(const lock::Tree& tree, const Question& qu
     const lock::Node* const file = tree.Resolve("/acl/" + acl_name);
     if (file != nullptr) needed.push_back({file->instance.value(), v1::CACHE_DATA});
   };
-  // A handle keeps the rights that it was opened with.
-  if (!Is(question.kind, Fact::kThroughHandle)) add_file_of(node->acl->names.read);
+  add_file_of(node->acl->names.read);
   if (question.kind == v1::OPEN) {
     add_file_of(node->acl->names.write);
     add_file_of(node->acl->names.change);

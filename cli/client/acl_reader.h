@@ -1,6 +1,6 @@
 // Finds out what the ACL files of a cell allow the caller. The results are advice for people: the cell enforces the rights.
-#ifndef BRAMAH_CLI_FILES_ACL_READER_H_
-#define BRAMAH_CLI_FILES_ACL_READER_H_
+#ifndef BRAMAH_CLI_CLIENT_ACL_READER_H_
+#define BRAMAH_CLI_CLIENT_ACL_READER_H_
 
 #include <string>
 #include <utility>
@@ -44,4 +44,4 @@ class AclReader {
 
 }  // namespace bramah::cli
 
-#endif  // BRAMAH_CLI_FILES_ACL_READER_H_
+#endif  // BRAMAH_CLI_CLIENT_ACL_READER_H_

@@ -1,4 +1,4 @@
-#include "cli/files/acl_reader.h"
+#include "cli/client/acl_reader.h"
 
 #include "bramah/handle.h"
 #include "cli/client/library.h"

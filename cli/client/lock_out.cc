@@ -1,7 +1,7 @@
-#include "cli/files/lock_out.h"
+#include "cli/client/lock_out.h"
 
-#include "cli/files/acl_list.h"
 #include "core/api/path.h"
+#include "core/api/principal.h"
 #include "core/lock/acl.h"
 #include "ui/terminal/text.h"
 
@@ -41,11 +41,22 @@ bool HandsOverControl(const AclReader& acls, const std::string& path, const Acl&
          !MayWriteAfterwards(acls, list, path, names);
 }
 
+// Returns whether the writing of a list is restricted, but that of its directory is not.
+bool IsGuardedOnlyByItself(const AclReader& acls, const std::string& list) {
+  const absl::StatusOr<Stat> file = acls.GetStat(list);
+  return file.ok() && file->acl.write != lock::kEveryone && acls.GetStat("/acl").value_or(Stat()).acl.write == lock::kEveryone;
+}
+
 }  // namespace
 
 std::optional<Failure> RefuseLockOutByContents(const AclReader& acls, const std::string& path,
                                                const std::optional<std::string>& contents) {
   if (!IsAclFile(path) || lock::Lists(contents.value_or(""), acls.principal())) return std::nullopt;
+  if (!contents.has_value() && IsGuardedOnlyByItself(acls, path) && acls.MayWrite(path)) {
+    return Failure{net_real::kExitConflict, "acl_bypass",
+                   "every principal could create " + acls.NameOf(path) + " again, and get the rights that it gives",
+                   "empty the list instead, or add --force"};
+  }
   const std::string acl(BaseName(path));
   // A list is put back by a write to its file or, once that is removed, to its directory. A file that the caller may not examine
   // is taken to have the ACLs of that directory, which it has inherited.
@@ -55,11 +66,17 @@ std::optional<Failure> RefuseLockOutByContents(const AclReader& acls, const std:
   if (!guard.ok() || !MayList(acls, acl) || still_lists(guard->acl.write) || still_lists(guard->acl.change)) return std::nullopt;
   // The cell rejects a caller who may not write the file, with a better error.
   if (!acls.MayWrite(path)) return std::nullopt;
-  const bool has_joined_names = !FindJoinedNames(path, contents.value_or("")).empty();
-  const std::string remedy = has_joined_names ? "separate the names with spaces" : "keep your name in the list";
   return LockedOut(
       "you, '" + Escaped(acls.principal()) + "', would no longer be listed in " + acls.NameOf(path) + ", and could not undo that",
-      remedy + ", or add --force");
+      "keep your name in the list, or add --force");
+}
+
+std::optional<Failure> RefuseBadPrincipals(const std::string& path, std::string_view contents) {
+  const std::string_view word = IsAclFile(path) ? FindBadPrincipal(contents) : "";
+  if (word.empty()) return std::nullopt;
+  return Failure{net_real::kExitBadData, "bad_principal",
+                 "'" + Escaped(std::string(word)) + "' is not a principal's name, and an ACL has no comments, commas or quotes",
+                 std::string("separate the names with white space; ") + kPrincipalNameRule};
 }
 
 std::optional<Failure> RefuseLockOutByNames(const AclReader& acls, const std::string& path, const Acl& names) {
