@@ -237,7 +237,7 @@ TEST_F(RightsTest, ASuperuserLetsALockedOutOperatorBackIn) {
   EXPECT_EQ(warnings(), "");
   EXPECT_EQ(CodeOf("ann", "cell new-secret"), 0);
   EXPECT_EQ(CodeOf("bob", "cell new-secret"), 77);
-  EXPECT_NE(Run({"put", "/ls/solo/acl/operators", "ann bob,eve"}).err.find("a comma"), std::string::npos);
+  EXPECT_NE(Run({"put", "/ls/solo/acl/operators", "ann bob,eve"}).err.find("bad_principal"), std::string::npos);
   EXPECT_NE(Run(Arguments("rm --force /ls/solo/acl/operators")).err.find("does not include you"), std::string::npos);
   EXPECT_EQ(warnings(), "nobody_operates ");
 }

@@ -25,6 +25,8 @@ class MirrorProgram : public Program {
   }
 
  private:
+  static constexpr absl::Duration kFirstRetry = absl::Milliseconds(100);
+
   std::string FindDifference() const {
     if (checker_ == nullptr) {
       world_.reporter->NotJudged("mirror.converges", "the mirror only provokes a loop");
@@ -64,6 +66,7 @@ class MirrorProgram : public Program {
             .after =
                 [this](absl::Duration wait, std::function<void()> work) {
                   if (wait <= absl::Nanoseconds(program_.rescan_ns())) rescans_by_ = std::max(rescans_by_, host_.Now() + wait);
+                  if (wait < kFirstRetry) Allow(wait);  // It waits for one of its own jobs.
                   host_.After(wait, std::move(work));
                 },
             .date = [this] { return absl::UnixEpoch() + host_.Now(); },
@@ -87,7 +90,7 @@ class MirrorProgram : public Program {
     host_.Tell(what);
     fails_ = true;
     refuses_ = refused;
-    pause_ = std::clamp(2 * pause_, absl::Milliseconds(100), absl::Seconds(5));
+    pause_ = std::clamp(2 * pause_, kFirstRetry, absl::Seconds(5));
     Allow(absl::IsPermissionDenied(status) ? std::max(pause_, absl::Nanoseconds(program_.rescan_ns())) : pause_);
     if (!refused || checker_ == nullptr) return;
     Expect(world_, "mirror.converges", checker_->Explains(Explain(status).word), program_.client() + " " + what);

@@ -33,16 +33,17 @@ void Calls::OnGrant(const Context& context, PendingMap::iterator at, const Grant
     return;
   }
   Handle* const handle = handles_.Find(id);
+  // A second Acquire of the same handle and mode changes nothing: the hold keeps the seq of the first [D-37]. The grant to the
+  // first may arrive after the response to the second.
+  const RequestSeq seq(pending.command.seq());
+  if (handle != nullptr && (!handle->hold || seq < handle->hold)) handle->hold = seq;
   if (handle != nullptr && (handle->deleted || handle->revoked)) {
     v1::Outcome gone;
     gone.set_code(handle->deleted ? v1::STALE_HANDLE : v1::CANCELLED);
-    if (!handle->hold) handle->hold = RequestSeq(pending.command.seq());
     Complete(context, at, gone);
     return GiveBack(context, id);
   }
   if (handle != nullptr) {
-    // A second Acquire of the same handle and mode changes nothing: the hold keeps the seq of the first [D-37].
-    if (!handle->hold) handle->hold = RequestSeq(pending.command.seq());
     handle->granted = grant;
     handle->granted_mode = pending.command.mode();
     const v1::LockMode mode = pending.command.mode();

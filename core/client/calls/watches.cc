@@ -54,7 +54,7 @@ bool Watches::Opened(SessionId session, HandleId handle, const v1::Outcome& open
 
 void Watches::Wrote(SessionId session, HandleId handle, uint64_t content_generation, Effects& out) {
   Watch* const watch = Find(handle);
-  if (watch == nullptr || content_generation <= watch->content_generation) return;
+  if (watch == nullptr || watch->gone || content_generation <= watch->content_generation) return;
   TellContents(session, *watch, content_generation - 1, out);
   watch->content_generation = content_generation;
 }

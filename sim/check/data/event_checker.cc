@@ -136,7 +136,7 @@ void EventChecker::Answered(Time at, uint32_t client, CallId call, const v1::Out
 // The news come with the answer at the latest, and that of the write itself is the answer [D-23].
 void EventChecker::CheckWrite(Time at, const Key& key, const v1::Outcome& outcome) {
   const auto found = told_.find(key);
-  if (found == told_.end() || !found->second.watched) return;
+  if (found == told_.end() || !found->second.watched || found->second.gone) return;
   ToldOfNode& told = found->second;
   const uint64_t made = outcome.content_generation();
   reporter_->Judged("event.order");
