@@ -11,14 +11,14 @@ import pytest
 
 
 def test_files_have_their_contents_and_metadata(session, top):
-    assert session.write(top + "/d/f", bytearray(b"a\0b"), parents=True) == 1
-    assert session.write(top + "/d/f", memoryview(b"\xff\0"), generation=1) == 2
+    first = session.write(top + "/d/f", bytearray(b"a\0b"), parents=True)
+    assert session.write(top + "/d/f", memoryview(b"\xff\0"), generation=first) == first + 1
     file, stat = session.read(top + "/d/f"), session.stat(top + "/d/f", stale=True)
-    assert (file.contents, file.generation, file.checksum) == (b"\xff\0", 2, stat.checksum)
+    assert (file.contents, file.generation, file.checksum) == (b"\xff\0", first + 1, stat.checksum)
     assert (stat.size, stat.directory, stat.permits, stat.acl_write) == (2, False, 1, "everyone")
     assert session.add(top + "/d/ñ", -3) == -3
     assert [(entry.name, entry.size) for entry in session.list(top + "/d")] == [("f", 2), ("ñ", 2)]
-    session.remove(top + "/d/f", generation=2)
+    session.remove(top + "/d/f", generation=first + 1)
     assert session.remove_tree(top) == 3
 
 
@@ -35,9 +35,10 @@ def test_a_batch_reports_its_branch_and_its_changes(session, top):
     batch.otherwise().add(top + "/f", -5)
     first, second = session.commit(batch), session.commit(batch)
     assert (first.otherwise, len(first.changes)) == (False, 2)
-    assert second == (True, [bramah.Change(2, -4, first.changes[0].instance)])
-    guarded = bramah.Batch().if_contains(top + "/f", b"-4").if_unchanged(top + "/f", 2).write(top + "/f", b"", generation=2)
-    assert session.commit(guarded.remove(top + "/d")).changes[0].generation == 3
+    now = session.stat(top + "/f").generation
+    assert second == (True, [bramah.Change(now, -4, first.changes[0].instance)])
+    guarded = bramah.Batch().if_contains(top + "/f", b"-4").if_unchanged(top + "/f", now).write(top + "/f", b"", generation=now)
+    assert session.commit(guarded.remove(top + "/d")).changes[0].generation == now + 1
     with pytest.raises(bramah.Conflict):
         session.commit(guarded)
 
@@ -53,15 +54,14 @@ def test_locks_list_their_holders_and_waiters(session, top):
 
 FENCED = [lambda session, path, fence: session.write(path, b"2", if_held=fence),
           lambda session, path, fence: session.add(path, 1, if_held=fence),
-          lambda session, path, fence: session.remove(path, if_held=fence, generation=1),
+          lambda session, path, fence: session.remove(path, if_held=fence, generation=session.stat(path).generation),
           lambda session, path, fence: session.commit(bramah.Batch().if_absent(path).if_held(fence).otherwise().remove(path))]
 
 
 @pytest.mark.parametrize("change", FENCED)
 @pytest.mark.parametrize("by_sequencer", [False, True])
 def test_a_fence_admits_only_the_holder(session, top, change, by_sequencer):
-    for name in "ab":
-        session.write(f"{top}/{name}", b"1")
+    written = {name: session.write(f"{top}/{name}", b"1") for name in "ab"}
     with bramah.Session() as leader, leader.lock(top + "/lock") as lock:
         fence = lock.sequencer() if by_sequencer else lock
         session.check(lock.sequencer())
@@ -70,7 +70,7 @@ def test_a_fence_admits_only_the_holder(session, top, change, by_sequencer):
                           (None, bramah.WrongType), (lock.fence, bramah.WrongType)]:
         with pytest.raises(error):
             change(session, top + "/b", former)
-    assert [entry.name for entry in session.list(top) if entry.generation == 1] == ["b", "lock"]
+    assert [entry.name for entry in session.list(top) if entry.generation == written.get(entry.name)] == ["b"]
 
 
 @pytest.mark.parametrize("call, kind, code", [
@@ -115,12 +115,12 @@ def test_a_fence_admits_only_the_holder(session, top, change, by_sequencer):
 ])
 @pytest.mark.filterwarnings("ignore:.*was dropped")
 def test_an_error_has_a_cause_and_a_remedy_and_changes_nothing(session, top, call, kind, code):
-    session.write(top + "/f", b"1")
+    written = session.write(top + "/f", b"1")
     with pytest.raises(kind) as raised:
         call(session, top)
     error = pickle.loads(pickle.dumps(raised.value))
     assert (error.code, str(error)) == (code, f"{error.cause}; {error.remedy}")
-    assert session.read(top + "/f").generation == 1
+    assert session.read(top + "/f").generation == written
 
 
 def test_a_closed_session_refuses_calls_and_its_blocks_report_the_loss(session, top):
