@@ -168,7 +168,7 @@ void Server::State::FollowSite(raft::Context& ctx) {
   const bool has_changed = hello().site() != site.id();
   standing.SetSite(raft, site, ctx.out);
   if (!has_changed) return;
-  for (const ReplicaId member : peers.NotOfSite(site.id())) {
+  for (const ReplicaId member : peers.Dialled()) {
     const ConnId conn = peers.ConnOf(member);
     HangUp(ctx, conn);
     ctx.out.Close(conn, CloseReason::kForeign);
@@ -196,6 +196,10 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
   if (dialled) return OnDialledUp(ctx, dialled, up);
   if (!MaySay(up.proven, theirs)) return TurnAway(up.conn, NotProven(), ctx.out);
   const ReplicaId member(theirs.role() == v1::Hello::PEER ? theirs.member() : 0);
+  if (member && of_replica) {
+    site.Meet(hello(), theirs);
+    FollowSite(ctx);
+  }
   if (const Refusal refusal = JudgeCaller(hello(), raft, theirs, RequiredFeatures())) {
     ReportRefusal(member, refusal.code, ctx.out);
     return TurnAway(up.conn, refusal, ctx.out, EvidenceAbout(raft, peers, hello(), theirs));

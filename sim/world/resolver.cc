@@ -25,6 +25,7 @@ Resolver::Route Resolver::Dial(Time now, ConnId conn, const std::string& name, s
   const bool can_know = !HasMoved(name) || (lookup.ends == now && std::ranges::count(lookup.answer, right) > 0);
   missed_ = Knows(name) && can_know && (!is_right || route.wait > kPromptDialWaitMax);
   int& misses = misses_[name];
+  if (std::exchange(places_[name], right) != right) misses = 0;
   misses = missed_ ? misses + 1 : 0;
   return route;
 }

@@ -44,7 +44,7 @@ class Resolver {
   bool HasMoved(const std::string& name) const { return moved_.contains(name); }
   // Returns whether the latest dial was a miss: its name was known, and yet it did not go to the right address at once.
   bool missed() const { return missed_; }
-  // Returns how many of the latest dials of the name were misses in a row.
+  // Returns how many of the latest dials of the name were misses in a row, since its server last moved.
   int MissesOf(const std::string& name) const { return misses_.contains(name) ? misses_.at(name) : 0; }
 
  private:
@@ -72,6 +72,7 @@ class Resolver {
   std::set<std::string> with_successor_;         // See HasSuccessor.
   std::set<std::string> moved_;                  // See HasMoved.
   std::map<std::string, int> misses_;            // See MissesOf.
+  std::map<std::string, std::string> places_;    // The right address of each name at its latest dial.
   bool missed_ = false;                          // See missed.
 };
 

@@ -30,6 +30,12 @@ void Calls::OnOutcome(const Context& context, uint64_t id, const v1::Outcome& ou
   if (acquire && outcome.code() == v1::OK) {
     return OnGrant(context, at, {Position(outcome.lock_generation()), outcome.permit()});
   }
+  // The cell has forgotten why the wait ended. This client has not given it up, and a removal would be STALE_HANDLE.
+  if (at->second.stage == Stage::kQueued && outcome.code() == v1::CANCELLED) {
+    v1::Outcome denied;
+    denied.set_code(v1::PERMISSION_DENIED);
+    return Complete(context, at, denied);
+  }
   if (outcome.code() == v1::TOO_MANY_HANDLES && AskAgainWithoutKept(context, at)) return;
   if (ActOf(command.kind()) == v1::READ_DIR && outcome.code() == v1::OK) return OnPage(context, at, outcome, fresh);
   Keep(context, at->second, outcome, fresh);

@@ -224,10 +224,10 @@ std::vector<ReplicaId> Peers::OfOtherCells(uint64_t cell_id) const {
   return others;
 }
 
-std::vector<ReplicaId> Peers::NotOfSite(uint64_t site) const {
+std::vector<ReplicaId> Peers::Dialled() const {
   std::vector<ReplicaId> others;
   for (const auto& [id, peer] : peers_) {
-    if (peer.conn && (!peer.up || peer.hello.site() != site)) others.push_back(id);
+    if (peer.conn) others.push_back(id);
   }
   return others;
 }

@@ -56,8 +56,8 @@ class Peers {
   std::optional<v1::Configuration> WithDisks(const v1::Configuration& configuration, uint64_t version, const v1::Hello& hello);
   // Members whose connection leads to another cell than `cell_id`, by their own word.
   std::vector<ReplicaId> OfOtherCells(uint64_t cell_id) const;
-  // Members that were dialled and have not greeted with that site, or not yet.
-  std::vector<ReplicaId> NotOfSite(uint64_t site) const;
+  // Members to which this replica has a connection, or is opening one.
+  std::vector<ReplicaId> Dialled() const;
   // Those that are up and lack one of these bits of v1::Feature; former members too.
   std::vector<ReplicaId> Lacking(uint64_t features) const;
   // What the member said on the connection that was dialled to it; null unless that is up.

@@ -48,7 +48,7 @@ uint64_t Site::SiteOfList(const v1::Configuration& configuration) const {
 }
 
 // A replica that is still joining may have only early configurations, whose endpoints the members have left long ago. It does
-// not take a site from them, but waits until it is a member. One that is leaving may still have to win an election.
+// not take a site from them, but leaves that to Meet. One that is leaving may still have to win an election.
 void Site::Start(const v1::Configuration& latest, const v1::Configuration& former, uint64_t stored) {
   id_ = stored_ = stored;
   open_ = placed_ = false;
@@ -56,19 +56,21 @@ void Site::Start(const v1::Configuration& latest, const v1::Configuration& forme
   v1::Member self;
   self.set_id(config_->self.value());
   const bool is_member = raft::FindMember(latest, config_->self) != nullptr;
-  const bool is_joining = config_->self > raft::LatestMember(latest);
+  joining_ = config_->self > raft::LatestMember(latest);
   const bool has_left = latest.site() != stored;
-  const bool moves = Listed(self) != nullptr && (has_left || ListChangesAll(is_member || is_joining ? latest : former));
-  if (moves && !is_joining) id_ = SiteOfList(latest);
+  const bool moves = Listed(self) != nullptr && (has_left || ListChangesAll(is_member || joining_ ? latest : former));
+  if (moves) listed_ = SiteOfList(latest);
+  if (moves && !joining_) id_ = listed_;
   if (moves && is_member && !has_left) query_ = Query::kFormer;
   if (is_member) return;
   query_ = Query::kAgain;
-  placed_ = !(moves && is_joining);
+  placed_ = !(moves && joining_);
 }
 
 bool Site::Follow(const v1::Configuration& latest, bool led) {
   if (led) stored_ = id_;
   if (led) open_ = false;
+  if (led) listed_ = 0;
   if (query_ == Query::kDone && placed_) return false;
   const v1::Member* const own = raft::FindMember(latest, config_->self);
   if (own == nullptr) return false;
@@ -88,8 +90,14 @@ bool Site::Follow(const v1::Configuration& latest, bool led) {
 }
 
 bool Site::Admits(uint64_t theirs) {
-  if (std::exchange(open_, false)) id_ = theirs;
+  if (open_) id_ = theirs;
   return id_ == theirs;
+}
+
+void Site::Meet(const v1::Hello& ours, const v1::Hello& theirs) {
+  const bool is_undecided = listed_ != 0 && (joining_ || ours.cell_id() == 0);
+  const bool has_site = theirs.incarnation() != 0 && theirs.dialled() == ours.member();
+  if (is_undecided && has_site && (theirs.site() == listed_ || theirs.site() == stored_)) id_ = theirs.site();
 }
 
 std::string Site::PlaceOf(const v1::Configuration& configuration, const v1::Member& member) const {

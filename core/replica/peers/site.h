@@ -14,7 +14,8 @@
 //   3. Another process answers with its id, disk and site. It is a copy beside its original, and halts.
 //   4. Otherwise it is a member. If the list changes its own endpoint, it dials nobody until the cell has recorded that.
 //
-// A replica with an empty log takes the site of the first replica that sends it a message of Raft.
+// A replica with an empty log takes the site of whoever sends it a message of Raft, until it has a leader. One whose log does
+// not name it or its cell yet cannot tell whether the cell has moved. It takes its stored site or the list's, by who connects.
 #ifndef BRAMAH_CORE_REPLICA_PEERS_SITE_H_
 #define BRAMAH_CORE_REPLICA_PEERS_SITE_H_
 
@@ -41,8 +42,10 @@ class Site {
   uint64_t id() const { return id_; }
   // The site to store in the data directory.
   uint64_t stored() const { return stored_; }
-  // Returns whether a message of Raft from a replica of that site may be taken. The first one decides an open site.
+  // Returns whether a message of Raft from a replica of that site may be taken. An open site becomes that one.
   bool Admits(uint64_t theirs);
+  // A replica has connected, and is judged next.
+  void Meet(const v1::Hello& ours, const v1::Hello& theirs);
 
   // Returns where `member` of `configuration` is, or "" if this replica does not know, or may not use the endpoint yet.
   std::string EndpointOf(const v1::Configuration& configuration, const v1::Member& member) const;
@@ -75,8 +78,10 @@ class Site {
   const ServerConfig* config_;
   uint64_t id_ = 0;
   uint64_t stored_ = 0;
-  bool open_ = true;    // its log was empty at its start, and no replica has sent it a message of Raft
-  bool placed_ = true;  // it may dial the members, and name them to clients
+  uint64_t listed_ = 0;   // the list's site, if the replica may take it and has had no leader since its start
+  bool joining_ = false;  // its log did not name it at its start
+  bool open_ = true;      // its log was empty at its start, and it has had no leader since
+  bool placed_ = true;    // it may dial the members, and name them to clients
   Query query_ = Query::kDone;
 };
 

@@ -137,8 +137,37 @@ TEST_F(SiteTest, AMemberThatHasRejoinedIsWhereItsSlotIs) {
   EXPECT_EQ(Dialled(), "x:1,y:1,z:1,");
 }
 
-TEST_F(SiteTest, AnEmptyReplicaTakesTheSiteOfItsFirstMessage) {
+TEST_F(SiteTest, OnlyAReplicaWhoseLogLacksItOrItsCellTakesTheSiteOfWhoConnects) {
+  const EndpointsById moved = {{1, "x:1"}, {2, "y:1"}, {3, "z:1"}, {4, "w:1"}};
+  const auto meet = [this](uint64_t site) {
+    v1::Hello theirs;
+    theirs.set_incarnation(1);
+    theirs.set_dialled(ours_.member());
+    theirs.set_site(site);
+    site_.Meet(ours_, theirs);
+    return site_.id();
+  };
+  ASSERT_TRUE(Start(moved, kNobody));
+  const uint64_t listed = site_.id();
+  EXPECT_EQ(meet(0), 0U);
+
+  ours_.set_cell_id(9);
+  ASSERT_TRUE(Start(moved, kNobody));
+  EXPECT_EQ(meet(0), listed);
+
+  config_.self = ReplicaId(4);
+  ours_.set_member(4);
+  ASSERT_TRUE(Start(moved, kNobody));
+  EXPECT_EQ(meet(listed + 2), 0U);
+  EXPECT_EQ(meet(listed), listed);
+  site_.Follow(recorded_, /*led=*/true);
+  EXPECT_EQ(meet(0), listed);
+}
+
+TEST_F(SiteTest, AnEmptyReplicaTakesTheSiteOfItsFirstLeader) {
+  EXPECT_TRUE(site_.Admits(0));
   EXPECT_TRUE(site_.Admits(5));
+  site_.Follow(recorded_, /*led=*/true);
   EXPECT_FALSE(site_.Admits(0));
   EXPECT_TRUE(site_.Admits(5));
 }

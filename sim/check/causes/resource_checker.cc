@@ -89,7 +89,7 @@ void ResourceChecker::CheckLateSync(const ProcessStep& step, Replica& own) const
   }
   // Entries that a snapshot has replaced need no sync.
   own.synced = std::max(own.synced, view.log->base());
-  if (own.unsynced_for <= kUnsyncedIdleMax) return;
+  if (own.unsynced_for <= kUnsyncedIdleMax + settings_.slowed_for) return;
   step.Report("resource.log_lag", "has not synced its log, although its disk was idle for " + TimeText(own.unsynced_for));
 }
 

@@ -32,6 +32,7 @@ struct ResourceSettings {
   uint64_t volume_bytes = 0;        // The size of each replica's volume. 0 if disks are unbounded.
   uint64_t resident_bytes = 0;      // How much of the applied and written entries a follower may keep in memory.
   bool syncs_every_second = false;  // Whether replicas acknowledge entries once they are written, and sync them later.
+  Duration slowed_for = 0;          // The length of the longest SLOW_CPU, during which a timer may wait behind other inputs.
   Quorums quorums = {};
 };
 

@@ -109,10 +109,15 @@ OperatorSettings OperatorSettingsOf(const v1::Plan& plan) {
 ResourceSettings ResourceSettingsOf(const v1::Plan& plan) {
   constexpr uint64_t kResidentBytesByDefault = 4 << 20;
   const v1::Knobs& knobs = plan.knobs();
+  Duration slowed_for = 0;
+  for (const v1::Fault& fault : plan.fault()) {
+    if (fault.kind() == v1::Fault::SLOW_CPU) slowed_for = std::max<Duration>(slowed_for, fault.for_ns());
+  }
   return {.replicas = plan.replicas(),
           .volume_bytes = plan.disk().volume_bytes(),
           .resident_bytes = knobs.resident_bytes() == 0 ? kResidentBytesByDefault : knobs.resident_bytes(),
           .syncs_every_second = knobs.durability() == v1::Knobs::EVERY_SECOND,
+          .slowed_for = slowed_for,
           .quorums = QuorumsOf(plan)};
 }
 

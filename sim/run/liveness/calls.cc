@@ -192,7 +192,10 @@ void CallChecker::Judge(CheckerIndex checker, ProcessId client, ProcessId leader
   const replica::ServerView& master = *ServerAt(world_, leader);
   wait.lease = std::max(wait.lease, WaitForLeases(client, master));
   if (master.phase != replica::Phase::kServing) wait.opening = opening_wait;
-  wait.find = std::max(wait.find, FindMasterTime(world_, client));
+  // All calls of the client share its rate limit, and younger ones may have been sent first.
+  const uint32_t rate = LimitsOf(plan).request_rate;
+  const auto backlog = static_cast<Duration>(rate == 0 ? 0 : ClientAt(world_, client)->calls_pending * kSecond / rate);
+  wait.find = std::max(wait.find, FindMasterTime(world_, client) + backlog);
   wait.log = std::max(wait.log, EntriesTime(world_, EntriesUncommitted(world_) + 1));
   const Duration log = (wait.passes + (wait.lease > 0 ? 1 : 0)) * wait.log + BytesTime(plan);  // a lapse is an entry, too
   const Duration leases = wait.lease + wait.opening;
