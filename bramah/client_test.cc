@@ -203,8 +203,9 @@ TEST_F(SessionTest, AReadBelowAFileFailsWithNotADirectory) {
   EXPECT_EQ(Read(bob_, "/missing/below"), "not_found");
 }
 
-TEST_F(SessionTest, TheHoldersOwnRemovalLeavesNoDelay) {
-  const Lock lock = wired_.Await(ann_.AcquireAsync("/ls/local/l")).value();
+TEST_F(SessionTest, ARemovalAfterTheReleaseLeavesNoDelay) {
+  Lock lock = wired_.Await(ann_.AcquireAsync("/ls/local/l")).value();
+  ASSERT_TRUE(wired_.Await(lock.ReleaseAsync()).ok());
   ASSERT_TRUE(wired_.Await(ann_.RemoveAsync("/ls/local/l")).ok());
   EXPECT_TRUE(wired_.Await(bob_.AcquireAsync("/ls/local/l", kOnlyIfFree)).ok());
 }

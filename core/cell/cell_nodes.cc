@@ -388,7 +388,8 @@ void Cell::SetAcl(Entry& entry, lock::Node& node) {
 void Cell::TakeNode(lock::Node& node, Entry& entry) {
   for (const auto& [owner, hold] : node.lock.holders()) {
     if (owner == entry.owner()) continue;
-    const Duration trusted = owner.session == entry.owner().session ? 0 : entry.trusted;
+    const bool is_exempt = owner.session == entry.owner().session && !Knows(v1::FEATURE_OWN_REMOVALS);
+    const Duration trusted = is_exempt ? 0 : entry.trusted;
     StartLockDelay(node, hold, trusted + sessions_.Find(owner.session)->Find(owner.handle)->lock_delay, entry);
     SOMETIMES(entry.probes, kRemovalDelayed, trusted > 0);
     SOMETIMES(entry.probes, kHeldNodeDeleted, true);

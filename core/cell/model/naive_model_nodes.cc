@@ -286,7 +286,8 @@ void NaiveModel::Delete(const v1::Command& command, const std::string& path, v1:
 void NaiveModel::Take(const std::string& path, std::pair<uint64_t, uint64_t> by) {
   for (const Hold& hold : nodes_[path].holds) {
     if (std::pair(hold.session, hold.handle) == by) continue;
-    const Duration delay = handles_.at({hold.session, hold.handle}).lock_delay + (hold.session == by.first ? 0 : trusted_);
+    const bool relies = hold.session != by.first || (features_ & v1::FEATURE_OWN_REMOVALS) != 0;
+    const Duration delay = handles_.at({hold.session, hold.handle}).lock_delay + (relies ? trusted_ : 0);
     StartDelay(path, nodes_[path].permits, nodes_[path].mode, hold, delay);
   }
   for (const Wait& wait : nodes_[path].waits) {

@@ -158,7 +158,7 @@ Duration Master::TrustedFor(const MasterContext& m, const Held& write) {
   Duration longest = 0;
   for (const auto& [holder, id] : m.cell.HoldersToTell(write.command)) {
     const Lease* const lease = leases_.Find(holder);
-    if (lease == nullptr || lease->ending || holder == SessionId(write.command.session())) continue;
+    if (lease == nullptr || lease->ending) continue;
     longest = std::max(longest, leases_.EndOf(*lease) - m.ctx.now);
   }
   return longest;

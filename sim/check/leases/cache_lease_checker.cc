@@ -152,7 +152,7 @@ void CacheLeaseChecker::CheckHolders(const LocalStep& step, const cell::Cell& ce
     if (left <= 0 || cacher.leaving) continue;
     const auto revoked = revoked_.find(hold);
     const bool knows = revoked != revoked_.end() && revoked->second <= cacher.acknowledged;
-    const bool reserves_enough = command.trusted_ns() >= left || holder == SessionId(command.session());
+    const bool reserves_enough = command.trusted_ns() >= left;
     if (knows && reserves_enough) continue;
     step.Report("lease.cache",
                 absl::StrCat("proposes ", v1::CommandKind_Name(command.kind()), ", which removes a lock that session ",
