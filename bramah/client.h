@@ -106,7 +106,8 @@ struct SessionStatus {
   SessionState state = SessionState::kEnded;
   // In kActive, the minimum time that the session stays active. In kJeopardy, the time until it ends unless a master responds.
   absl::Duration left = absl::ZeroDuration();
-  // In kJeopardy and kEnded, the cause and remedy in one line. Also in kActive once an operator has asked to end the session.
+  // In kJeopardy and kEnded, the cause and remedy in one line. Also in kActive once an operator has asked to end the session,
+  // or if a renewal is late and a replica has refused the client.
   std::string why = {};
   // In kActive, whether the lease renewal is overdue. It may still arrive in time.
   bool late = false;
@@ -139,6 +140,7 @@ class Lock {
   ~Lock();
 
   // Returns whether this process certainly holds the lock now. False is final, unless the session is only in jeopardy.
+  // A lock from Lead is not held from the notice on: 3 s before an overdue lease ends, or a quarter of the lease if that is less.
   bool held() const;
   // Returns how long the lock remains held even if the cell stops responding; zero if it is not held. No other session can get
   // the lock within that time, even by removing its file. Work that takes longer must check again.
@@ -340,7 +342,7 @@ class Session {
   // with thousands of children is read in pages, and may change between them.
   absl::StatusOr<std::vector<Entry>> List(std::string_view path, const ReadOptions& options = {});
   Pending<std::vector<Entry>> ListAsync(std::string_view path, const ReadOptions& options = {});
-  // Replaces a file's contents, creating the file if it is missing. Returns the new generation, which is 1 for a new file. Fails
+  // Replaces a file's contents, creating the file if it is missing. Returns the new generation. Fails
   // with kNotFound if the directory is missing, and with kInvalidArgument if `contents` exceed 256 KiB.
   absl::StatusOr<uint64_t> Write(std::string_view path, std::string_view contents, const WriteOptions& options = {});
   Pending<uint64_t> WriteAsync(std::string_view path, std::string_view contents, const WriteOptions& options = {});
@@ -352,7 +354,7 @@ class Session {
 
   // Watches a file: calls `tell` with its current contents, and again after each change. Changes may be coalesced. kNotFound
   // means that the file does not exist at present. Any other error, such as the end of the session, ends the subscription. A
-  // watch does not keep an ephemeral file alive. Like a Handle, it keeps its read access if the ACL changes.
+  // watch does not keep an ephemeral file alive.
   [[nodiscard]] Subscription Follow(std::string_view path, std::function<void(const absl::StatusOr<File>&)> tell);
 
   // Watches a directory: calls `tell` with its current listing, and again after each change. Use it to track a group whose
@@ -371,7 +373,7 @@ class Session {
   Pending<std::vector<LockInfo>> ListLocksAsync(std::string_view path);
 
   // Removes a file or an empty directory. Returns kNotFound if it does not exist, and kFailedPrecondition if it has children. If
-  // another session holds its lock, the path cannot be locked until that session's lease and lock-delay have passed.
+  // a session holds its lock, even this one, the path cannot be locked until that session's lease and lock-delay have passed.
   absl::Status Remove(std::string_view path);
   Pending<void> RemoveAsync(std::string_view path);
   // Removes a file if it has this generation. Returns kAborted if it has another.

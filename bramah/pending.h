@@ -16,6 +16,7 @@
 #define BRAMAH_BRAMAH_PENDING_H_
 
 #include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <functional>
 #include <memory>
@@ -38,9 +39,12 @@ namespace bramah {
 // own thread, so it must not block.
 using Executor = std::function<void(std::function<void()>)>;
 
-// Returns a number that increases by one in the child of a fork. Objects work only in the process that created them.
+// Returns a number that increases by one in the child of a fork, and when the library notices that the program has closed the
+// library's file descriptors. Objects work only under the number with which they were created.
 int ProcessNumber();
-// Returns the error for a call on an object inherited through a fork.
+// The library looks for its descriptors at this interval, and a blocked call for a new number.
+inline constexpr std::chrono::milliseconds kProcessCheckPeriod{250};
+// Returns the error for a call on an object from before that.
 absl::Status InheritedByFork();
 // Returns the error for a call ended by Pending::Cancel.
 absl::Status CancelledByProgram();
@@ -146,7 +150,9 @@ class Pending {
     std::unique_lock lock(state_->mutex);
     if (state_->has_callback) return ResultGoesToCallback();
     if (!state_->result.has_value() && OnLibraryThread()) return WouldBlockItself();
-    state_->came.wait(lock, [this] { return state_->result.has_value(); });
+    while (!state_->came.wait_for(lock, kProcessCheckPeriod, [this] { return state_->result.has_value(); })) {
+      if (state_->process != ProcessNumber()) return InheritedByFork();
+    }
     return std::move(*state_->result);
   }
   // Passes the result to `callback` on the session's executor. Without an executor, `callback` runs on the library's thread and

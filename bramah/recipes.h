@@ -12,7 +12,7 @@
 namespace bramah {
 
 // Acquires the lock on `path` and writes `address` to its file, where Session::FollowLeader finds it. The caller leads while the
-// Lock is held. Returns kDeadlineExceeded if the lock is not granted in time.
+// Lock is held, which ends with a notice; see Lock::held. Returns kDeadlineExceeded if the lock is not granted in time.
 absl::StatusOr<Lock> Lead(Session& session, std::string_view path, std::string_view address, const LockOptions& options = {});
 Pending<Lock> LeadAsync(Session& session, std::string_view path, std::string_view address, const LockOptions& options = {});
 

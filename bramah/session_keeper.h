@@ -56,7 +56,7 @@ class SessionKeeper {
 
   // Runs for leader repeatedly, as bramah::Lead does once. `options` must not set a timeout, `shared` or several permits. After
   // each election, `tell` gets a loss (kFailedPrecondition, `lock_lost`) before the next election, which has a greater fencing
-  // token. The lock counts as lost as soon as it is uncertain, including in jeopardy, and is abandoned after `tell` returns.
+  // token. The lock counts as lost from the notice on (see Lock::held), and is abandoned after `tell` returns.
   // Lock::Release resigns and rejoins the queue; destroying the Subscription resigns permanently.
   [[nodiscard]] Subscription Lead(std::string_view path, std::string_view address, std::function<void(const Leadership&)> tell,
                                   const LockOptions& options = {});

@@ -10,7 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "bramah/batch.h"
 #include "bramah/handle.h"
+#include "bramah/recipes.h"
 #include "bramah/testing/wired_library.h"
 #include "bramah/tree_cache.h"
 #include "gtest/gtest.h"
@@ -48,6 +50,43 @@ class SessionKeeperTest : public testing::Test {
   std::vector<std::shared_ptr<Lock>> locks_;
   SessionKeeper keeper_ = StartKeeper("ann");
 };
+
+TEST_F(SessionKeeperTest, EveryLeaderThatIsCutOffIsToldThreeSecondsBeforeItsLeaseEnds) {
+  SessionKeeper keeper = SessionKeeper::Start(WiredLibrary::OptionsOf("cy")).value();
+  const Subscription candidate = Lead(keeper);
+  const std::shared_ptr<Session> session = wired_.Await(keeper.GetSessionAsync()).value();
+  Lock leader = wired_.Await(LeadAsync(*session, "/ls/local/once", "address")).value();
+  const Lock plain = wired_.Await(session->AcquireAsync("/ls/local/plain")).value();
+  leader.WarnBefore(absl::ZeroDuration(), [this] { told_.emplace_back("warned"); });
+  wired_.Pass(absl::Minutes(1));
+  EXPECT_EQ(TakeTold(), Words{"elected"});
+
+  wired_.loop().Cut("cy", true);
+  wired_.Pass(plain.certain_for() - absl::Milliseconds(3'001));
+  EXPECT_TRUE(leader.held());
+  EXPECT_EQ(TakeTold(), Words{});
+  wired_.Pass(absl::Milliseconds(2));
+  EXPECT_FALSE(leader.held());
+  EXPECT_EQ(TakeTold(), (Words{"lock_lost", "warned"}));
+  EXPECT_GT(plain.certain_for(), absl::Milliseconds(2'990));
+  wired_.loop().Cut("cy", false);
+}
+
+TEST_F(SessionKeeperTest, ASessionCannotFreeItsOwnLockByRemovingTheFile) {
+  Session owner = wired_.Open("cy");
+  const std::vector<std::function<absl::Status(const std::string&)>> removals = {
+      [&](const std::string& path) { return wired_.Await(owner.RemoveAsync(path)); },
+      [&](const std::string& path) { return wired_.Await(Batch().Remove(path).CommitAsync(owner)).status(); },
+      [&](const std::string&) { return wired_.Await(RemoveTreeAsync(owner, "/ls/local/jobs")).status(); }};
+  for (const auto& remove : removals) {
+    const LockOptions patient = {.timeout = absl::Minutes(1), .parents = true};
+    const Lock lock = wired_.Await(owner.AcquireAsync("/ls/local/jobs/lock", patient)).value();
+    const absl::Duration promised = wired_.Now() + lock.certain_for();
+    ASSERT_TRUE(remove("/ls/local/jobs/lock").ok());
+    EXPECT_TRUE(wired_.Await(other_.AcquireAsync("/ls/local/jobs/lock", patient)).ok());
+    EXPECT_GE(wired_.Now(), promised);
+  }
+}
 
 TEST_F(SessionKeeperTest, ALostLockIsReportedBeforeItIsTakenAgainWithAGreaterFence) {
   const Subscription candidate = Lead(keeper_);

@@ -183,6 +183,8 @@ int Main(int argc, char** argv) {
   }
   try {
     return Written(context, context.run());
+  } catch (const std::system_error& error) {
+    return Report(context, net_real::FailureOfSystem(error));
   } catch (const std::exception& error) {  // out of memory, most likely: nothing here uses exceptions
     return Report(context, {net_real::kExitInternal, "internal", error.what(), "report it with the command line that caused it"});
   }

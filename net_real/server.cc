@@ -280,7 +280,8 @@ class RealServer::Host : public Node {
   }
 
   void WarnOfUnknownHost(const v1::Farewell* refusal) {
-    if (refusal == nullptr || refusal->code() != v1::UNKNOWN_HOST || options_.on_line == nullptr) return;
+    if (refusal == nullptr || options_.on_line == nullptr) return;
+    if (refusal->code() != v1::UNKNOWN_HOST && refusal->code() != v1::NO_RESOURCES) return;
     if (warnings_.Admits(now(), refusal->reason())) options_.on_line("warning: a member is unreachable: " + refusal->reason());
   }
 

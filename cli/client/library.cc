@@ -54,7 +54,7 @@ void TakeCell(const Options& cell, Context& context) {
 }
 
 ExitCode ExitCodeOf(const absl::Status& status, const std::string& word) {
-  if (word.empty()) return net_real::kExitInternal;
+  if (word.empty() || word == "no_resources") return net_real::kExitInternal;
   for (const auto& known : kExitCodes) {
     if (known.word == word) return known.code;
   }

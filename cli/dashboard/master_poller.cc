@@ -81,17 +81,22 @@ void MasterPoller::Run() {
   context_.timeout = kMasterPatience;
   context_.tls = nullptr;  // it belongs to another thread
   while (!stopping_) {
-    std::optional<Failure> failure = OpenTls(context_);
-    CellSession session(context_, "local");
-    if (!failure.has_value()) failure = session.Open();
-    if (failure.has_value()) {
+    if (const std::optional<Failure> failure = PollOneSession()) {
       const std::lock_guard lock(mutex_);
       locks_.problem = sessions_.problem = Problem{failure->cause, failure->remedy}.Line();
-    } else {
-      Poll(session);
     }
     if (!stopping_) std::this_thread::sleep_for(std::chrono::nanoseconds(kLocksEvery / 2));
   }
+}
+
+std::optional<Failure> MasterPoller::PollOneSession() try {
+  if (auto failure = OpenTls(context_)) return failure;
+  CellSession session(context_, "local");
+  if (auto failure = session.Open()) return failure;
+  Poll(session);
+  return std::nullopt;
+} catch (const std::system_error& error) {
+  return net_real::FailureOfSystem(error);
 }
 
 // Until the session has ended.

@@ -24,6 +24,7 @@ class MasterPoller {
 
  private:
   void Run();
+  std::optional<Failure> PollOneSession();
   void Poll(CellSession& session);
   // Keeps the old rows, with the problem, if the request fails. False if no master responds.
   bool Read(CellSession& session, v1::CommandKind kind, LiveTable& table);

@@ -91,7 +91,7 @@ class CellUp {
     const std::error_code error = control_->Listen();
     if (!error) return;
     const std::string cause = "no socket in " + directory_.path() + ": " + error.message();
-    const std::string remedy = "pass a --dir on another file system";
+    const std::string remedy = "mount /proc if it is missing, or pass a --dir on another file system";
     if (detachment_ != nullptr) return Fail({net_real::kExitDirectory, "bad_directory", cause, remedy});
     Warn(context_, "the other 'bramah cell' subcommands will not find this cell: " + cause, "to use them, " + remedy);
   }

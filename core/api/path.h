@@ -28,6 +28,9 @@ inline constexpr Duration kTrustedMax = 86'400 * kSecond;  // bound on Command.t
 
 inline constexpr int kRenewalsOfHolder = 8;  // The lease of a session with a lock is renewed so often within its length [D-120].
 
+// How long before the end of an overdue lease a leader, or a job under a lock, is told to stop.
+constexpr Duration NoticeOf(Duration lease) { return lease / 4 < 3 * kSecond ? lease / 4 : 3 * kSecond; }
+
 constexpr bool IsChosenLease(Duration lease) { return lease >= kLeaseShortest && lease <= kLeaseLongest; }
 
 // Whether `path` is a name inside a cell: "/", or components each preceded by one slash and none after the last.

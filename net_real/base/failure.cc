@@ -1,5 +1,6 @@
 #include "net_real/base/failure.h"
 
+#include <cerrno>
 #include <utility>
 
 namespace bramah::net_real {
@@ -40,6 +41,17 @@ Failure Describe(HaltReason why, const std::string& directory) {
 }
 
 }  // namespace
+
+Failure FailureOfSystem(const std::system_error& error) {
+  const int code = error.code().value();
+  if (code != EAGAIN && code != EMFILE && code != ENFILE) {
+    return {kExitInternal, "internal", error.what(), "report it with the command line that caused it"};
+  }
+  const std::string what = code == EAGAIN ? "thread or process" : "file descriptor";
+  return {kExitInternal, "no_resources", "this process cannot get another " + what,
+          code == EAGAIN ? "raise the limit, such as 'ulimit -u' or TasksMax"
+                         : "raise the limit, such as 'ulimit -n' or LimitNOFILE"};
+}
 
 Failure Failure::From(int exit_code, std::string code, Problem problem) {
   return {exit_code, std::move(code), std::move(problem.cause), std::move(problem.remedy)};

@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <system_error>
 
 #include "core/api/effects.h"
 #include "core/base/problem.h"
@@ -36,6 +37,9 @@ struct Failure {
   // Returns a failure with the cause and remedy of `problem`, which must have a remedy.
   static Failure From(int exit_code, std::string code, Problem problem);
 };
+
+// Describes an exception of the standard library or of Asio, which mostly means that the process lacks a thread or a descriptor.
+Failure FailureOfSystem(const std::system_error& error);
 
 // Describes why a replica halted. `found` is the core's report; its remedy, if any, replaces the default for `why`. `directory`
 // is the replica's data directory, and `system` the operating system's error text, if an operation failed.

@@ -9,6 +9,7 @@
 #include "core/api/features.h"
 #include "core/wire/frame.h"
 #include "net_real/base/endpoint.h"
+#include "net_real/base/failure.h"
 #include "net_real/query/visitor.h"
 #include "net_real/tls/tls_filter.h"
 #include "net_real/transport/connection.h"
@@ -123,7 +124,8 @@ class Asker : public ConnectionOwner {
   void OnDown(ConnId conn, CloseReason) override {
     ReplicaStatus& answer = queries_[conn.value() - 1].answer;
     if (const v1::Farewell* const why = visitor_.refusal()) {
-      (why->code() == v1::UNKNOWN_HOST ? answer.unresolved : answer.refusal) = why->reason();
+      const bool is_local = why->code() == v1::UNKNOWN_HOST || why->code() == v1::NO_RESOURCES;
+      (is_local ? answer.unresolved : answer.refusal) = why->reason();
     }
     answer.speaks_no_tls = answer.refusal == kPeerSpeaksNoTls;
     Finish();
@@ -146,8 +148,16 @@ class Asker : public ConnectionOwner {
 
 std::vector<ReplicaStatus> AskStatus(const std::vector<std::string>& endpoints, Duration timeout,
                                      std::shared_ptr<TlsDirectory> tls, const std::string& principal,
-                                     const std::map<std::string, uint64_t>& events_from) {
+                                     const std::map<std::string, uint64_t>& events_from) try {
   return Asker(endpoints, std::move(tls), principal, events_from).Run(timeout);
+} catch (const std::system_error& error) {
+  const Failure failure = FailureOfSystem(error);
+  std::vector<ReplicaStatus> answers(endpoints.size());
+  for (size_t i = 0; i < endpoints.size(); ++i) {
+    answers[i].endpoint = endpoints[i];
+    answers[i].unresolved = failure.cause + "; " + failure.remedy;
+  }
+  return answers;
 }
 
 std::vector<ReplicaStatus> OnePerReplica(std::vector<ReplicaStatus> answers) {

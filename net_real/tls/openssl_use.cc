@@ -22,10 +22,12 @@ void WatchForkAndExit() {
   // Without OpenSSL's exit handler, a session can still end cleanly in the destructor of a static object. The flag has no effect
   // if the program has used OpenSSL before.
   OPENSSL_init_ssl(OPENSSL_INIT_NO_ATEXIT, nullptr);
+#if OPENSSL_VERSION_MAJOR < 4  // Later versions do not clean up at exit.
   OPENSSL_atexit([] {
     const std::lock_guard alone(*openssl_mutex);
     openssl_cleaned_up = true;
   });
+#endif
 }
 
 // OpenSSL would free the state of a thread by itself, but outside any use.

@@ -10,7 +10,9 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
+#include <filesystem>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 #include "net_real/base/input.h"
@@ -222,7 +224,9 @@ std::optional<Problem> TlsDirectory::Load(const Texts& texts, TlsSetup* setup) c
 }
 
 std::optional<Failure> TlsDirectory::Open(const std::string& path, const Owner& owner) {
-  path_ = path;
+  // The program may change its working directory before the files are renewed.
+  std::error_code error;
+  path_ = std::filesystem::absolute(path, error).string();
   owner_ = owner;
   const Texts texts(path_);
   seen_ = texts.All();

@@ -69,7 +69,13 @@ void Connection::Dial(std::string_view endpoint, const v1::Hello& hello) {
   });
   dialer_ = std::make_shared<Dialer>(io_);
   const auto done = [self = shared_from_this(), name = std::string(endpoint)](std::error_code error, tcp::socket socket) {
-    if (error == asio::error::host_not_found) {
+    const bool is_unknown = error == asio::error::host_not_found;
+    const bool lacks_descriptor = error == asio::error::no_descriptors || error.value() == ENFILE;
+    if (lacks_descriptor || (is_unknown && Lookup::LacksThread())) {
+      const std::string what = lacks_descriptor ? "file descriptor" : "thread";
+      return self->FailWith(Refusal(v1::NO_RESOURCES, "this process has no " + what + " left for " + name + "; raise its limit"));
+    }
+    if (is_unknown) {
       return self->FailWith(Refusal(v1::UNKNOWN_HOST, "the name in " + name + " does not resolve; check it and the resolver"));
     }
     error ? self->Fail(CloseReason::kUnreachable) : self->OnDialled(std::move(socket));

@@ -24,6 +24,8 @@ class Lookup {
   Lookup(const Lookup&) = delete;
   ~Lookup();
 
+  // Whether the latest look-up has failed because its thread could not start.
+  static bool LacksThread();
   // Whether the resolver owes this process an answer about `host`.
   static bool IsPending(const std::string& host);
 

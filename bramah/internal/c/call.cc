@@ -67,9 +67,10 @@ void Call::Finish(std::shared_ptr<const Outcome> outcome) {
 }
 
 void Call::Wait(std::chrono::nanoseconds limit) {
-  constexpr std::chrono::nanoseconds kCentury = std::chrono::years(100);  // A longer wait would overflow the clock.
   std::unique_lock lock(mutex_);
-  finished_.wait_for(lock, std::min(limit, kCentury), [this] { return ended_.load(); });
+  for (; limit.count() > 0 && !ended_ && !inherited(); limit -= kProcessCheckPeriod) {
+    finished_.wait_for(lock, std::min<std::chrono::nanoseconds>(limit, kProcessCheckPeriod), [this] { return ended_.load(); });
+  }
 }
 
 void Call::Notify(std::shared_ptr<TagQueue> queue, uint64_t tag) {

@@ -97,6 +97,14 @@ bramah_call* bramah_lock_abandon(bramah_lock* lock) {
   });
 }
 
+bramah_call* bramah_lock_end(bramah_lock* lock) {
+  return Operate({{"lock", lock}}, [&] {
+    if (lock->lock.held()) return bramah_lock_release(lock);
+    lock->lock.Abandon();
+    return Ended(StatusOf(v1::LOCK_NOT_HELD, Internal::HoldingOf(lock->lock)->handle->name));
+  });
+}
+
 bramah_call* bramah_check(bramah_session* session, const char* sequencer) {
   return Operate({{"session", session}, {"sequencer", sequencer}},
                  [&] { return Start(session->session->CheckAsync(sequencer), kDefaultDescribe); });

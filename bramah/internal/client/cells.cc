@@ -82,8 +82,9 @@ absl::StatusOr<Cells> Cells::Parse(std::string_view list, const Options& options
   if (!listed.ok()) return listed.status();
   const auto state = std::make_shared<State>();
   state->file = file;
+  std::error_code ignored;
   for (auto& [name, cell] : listed->cells) {
-    if (!cell.tls.empty()) cell.tls = (std::filesystem::path(file).parent_path() / cell.tls).string();
+    if (!cell.tls.empty()) cell.tls = (std::filesystem::absolute(file, ignored).parent_path() / cell.tls).string();
     state->names.push_back(name);
     state->options[name] = WithCell(options, name, cell);
   }

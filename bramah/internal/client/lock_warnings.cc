@@ -6,7 +6,7 @@ void LockWarnings::Add(Warning warning) {
   const uint64_t number = ++added_;
   by_notice_.emplace(warning.notice, number);
   by_handle_.emplace(warning.handle, number);
-  if (warning.or_evicted) or_evicted_.insert(number);
+  if (warning.of_leader) of_leaders_.insert(number);
   warnings_.emplace(number, std::move(warning));
 }
 
@@ -15,15 +15,15 @@ void LockWarnings::Dropped(uint64_t handle) {
     due_.insert(at->second);
 }
 
-std::vector<LockWarnings::Warning> LockWarnings::TakeDue(Duration lease_left, bool evicted) {
+std::vector<LockWarnings::Warning> LockWarnings::TakeDue(Duration lease_left, bool leaders_stop) {
   for (auto at = by_notice_.lower_bound({lease_left, 0}); at != by_notice_.end(); ++at) due_.insert(at->second);
-  if (evicted) due_.insert(or_evicted_.begin(), or_evicted_.end());
+  if (leaders_stop) due_.insert(of_leaders_.begin(), of_leaders_.end());
   std::vector<Warning> taken;
   for (const uint64_t number : std::exchange(due_, {})) {
     const Warning& warning = taken.emplace_back(std::move(warnings_.extract(number).mapped()));
     by_notice_.erase({warning.notice, number});
     by_handle_.erase({warning.handle, number});
-    or_evicted_.erase(number);
+    of_leaders_.erase(number);
   }
   return taken;
 }

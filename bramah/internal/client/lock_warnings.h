@@ -21,23 +21,24 @@ class LockWarnings {
     uint64_t handle = 0;
     Duration notice = 0;  // it is due when its lock is certain for no longer than this
     std::function<void()> tell;
-    bool or_evicted = false;  // it is also due when an operator ends the session
+    bool of_leader = false;  // it is also due when leaders have to stop
   };
 
   void Add(Warning warning);
   // The handle's present warnings are due, whatever is left of the lease.
   void Dropped(uint64_t handle);
   // Removes the warnings that are due, and returns them in the order of Add.
-  std::vector<Warning> TakeDue(Duration lease_left, bool evicted);
+  std::vector<Warning> TakeDue(Duration lease_left, bool leaders_stop);
   // Empty if there is no warning.
   std::optional<Duration> LongestNotice() const;
+  bool has_leaders() const { return !of_leaders_.empty(); }
 
  private:
   uint64_t added_ = 0;
   std::map<uint64_t, Warning> warnings_;  // by number; the sets have these numbers
   std::set<std::pair<Duration, uint64_t>> by_notice_;
   std::set<std::pair<uint64_t, uint64_t>> by_handle_;
-  std::set<uint64_t> or_evicted_;
+  std::set<uint64_t> of_leaders_;
   std::set<uint64_t> due_;
 };
 

@@ -7,16 +7,17 @@
 namespace bramah {
 namespace {
 
-TEST(LockWarningsTest, EachIsDueOnceByTheLeaseADropOrAnEviction) {
+TEST(LockWarningsTest, EachIsDueOnceByTheLeaseADropOrTheNoticeToLeaders) {
   LockWarnings warnings;
-  const auto due = [&warnings](Duration lease_left, bool evicted = false) {
+  const auto due = [&warnings](Duration lease_left, bool leaders_stop = false) {
     std::string handles;
-    for (const LockWarnings::Warning& warning : warnings.TakeDue(lease_left, evicted)) handles += std::to_string(warning.handle);
+    for (const LockWarnings::Warning& warning : warnings.TakeDue(lease_left, leaders_stop))
+      handles += std::to_string(warning.handle);
     return handles;
   };
   warnings.Add({1, 7, nullptr});
   warnings.Add({2, 5, nullptr});
-  warnings.Add({3, 0, nullptr, /*or_evicted=*/true});
+  warnings.Add({3, 0, nullptr, /*of_leader=*/true});
   for (const uint64_t handle : {4, 5, 4}) warnings.Add({handle, 0, nullptr});
   EXPECT_EQ(warnings.LongestNotice(), 7);
   EXPECT_EQ(due(8), "");
@@ -24,8 +25,8 @@ TEST(LockWarningsTest, EachIsDueOnceByTheLeaseADropOrAnEviction) {
   warnings.Dropped(1);
   warnings.Dropped(4);
   EXPECT_EQ(due(5), "44");
-  EXPECT_EQ(due(5, /*evicted=*/true), "3");
-  EXPECT_EQ(due(0, /*evicted=*/true), "5");
+  EXPECT_EQ(due(5, /*leaders_stop=*/true), "3");
+  EXPECT_EQ(due(0, /*leaders_stop=*/true), "5");
   EXPECT_EQ(warnings.LongestNotice(), std::nullopt);
 }
 

@@ -31,8 +31,9 @@ absl::Status CopyOf(const absl::Status& status) {
 }
 
 absl::Status InheritedByFork() {
-  return StatusWith(absl::StatusCode::kFailedPrecondition, "inherited", "this object belongs to the parent of this process",
-                    "open a session in the child after the fork");
+  return StatusWith(absl::StatusCode::kFailedPrecondition, "inherited",
+                    "this object belongs to the parent of this process, or the program has closed its file descriptors",
+                    "open a session after the fork or the closing");
 }
 
 absl::Status ResultGoesToCallback() {

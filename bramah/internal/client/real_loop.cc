@@ -1,8 +1,13 @@
 #include "bramah/internal/client/real_loop.h"
 
+#include <fcntl.h>
 #include <pthread.h>
 #include <signal.h>
+#include <unistd.h>
 
+#include <algorithm>
+#include <array>
+#include <cerrno>
 #include <condition_variable>
 #include <mutex>
 #include <set>
@@ -18,7 +23,7 @@ namespace bramah {
 namespace {
 
 thread_local bool on_loop = false;
-std::atomic<int> forks = 0;  // between the first process and this one
+std::atomic<int> process_number = 0;
 
 // Signals are the program's, and handled on its own threads; but for those that tell of a fault where it was made, and profilers.
 template <class Run>
@@ -35,7 +40,22 @@ std::thread StartWithoutSignals(Run run) {
 }  // namespace
 
 bool RealLoop::IsHere() { return on_loop; }
-int ProcessNumber() { return forks.load(std::memory_order_relaxed); }
+int ProcessNumber() { return process_number.load(std::memory_order_relaxed); }
+
+RealLoop::Sentinel::Sentinel() {
+  std::array<int, 2> ends{};
+  if (pipe2(ends.data(), O_CLOEXEC) != 0) throw std::system_error(errno, std::system_category());
+  close(ends[1]);
+  fd_ = ends[0];
+  fstat(fd_, &file_);
+}
+
+RealLoop::Sentinel::~Sentinel() { close(fd_); }
+
+bool RealLoop::Sentinel::IsOpen() const {
+  struct stat now {};
+  return fstat(fd_, &now) == 0 && now.st_dev == file_.st_dev && now.st_ino == file_.st_ino;
+}
 
 // The loops whose thread has not ended. At the end of the process no thread may use what is being destroyed.
 class RealLoop::Living {
@@ -54,6 +74,7 @@ class RealLoop::Living {
   // The one that sessions share; made if there is none. Throws std::system_error.
   std::shared_ptr<RealLoop> Shared() {
     const std::lock_guard lock(mutex_);
+    DisownIfClosed();
     std::shared_ptr<RealLoop> loop = shared_.lock();
     if (loop != nullptr) return loop;
     loop = std::shared_ptr<RealLoop>(new RealLoop, Delete);
@@ -64,6 +85,7 @@ class RealLoop::Living {
   // Whether the caller is to delete it, and to say when that is done.
   bool Take(RealLoop* loop) {
     const std::lock_guard lock(mutex_);
+    DisownIfClosed();
     ending_ += loops_.count(loop);
     return loops_.erase(loop) != 0;
   }
@@ -72,14 +94,26 @@ class RealLoop::Living {
     --ending_;
     ended_.notify_all();
   }
+  void CheckDescriptors() {
+    const std::lock_guard lock(mutex_);
+    DisownIfClosed();
+  }
 
  private:
-  // The parent's loops have no thread here and share their descriptors with it, so they are neither used nor destroyed.
-  void BecomeChild() {
-    ++forks;
-    on_loop = false;
+  // The present loops are neither used nor destroyed from now on, because their descriptors are not theirs alone.
+  void Disown() {
+    ++process_number;
     shared_.reset();
     loops_.clear();
+  }
+
+  void DisownIfClosed() {
+    if (std::ranges::any_of(loops_, [](const RealLoop* loop) { return !loop->sentinel_.IsOpen(); })) Disown();
+  }
+
+  void BecomeChild() {
+    Disown();
+    on_loop = false;
     ending_ = 0;
     mutex_.unlock();
   }
@@ -120,29 +154,34 @@ absl::StatusOr<std::shared_ptr<Loop>> RealLoop::Get() {
 
 RealLoop::RealLoop() : AsioLoop(std::make_shared<asio::io_context>(1)), guard_(asio::make_work_guard(io())) {
   const net_real::BootTimer first(io());  // Asio opens its descriptors for the first one, and may throw
-  thread_ = StartWithoutSignals([this] {
-    on_loop = true;
-    io().run();
-  });
+  thread_ = StartWithoutSignals([this] { Run(); });
 }
 
 RealLoop::~RealLoop() {
   guard_.reset();  // what was posted is done before the thread ends
-  thread_.join();
+  if (!deletes_itself_) thread_.join();
 }
 
-// A thread cannot wait for its own end.
+void RealLoop::Run() {
+  on_loop = true;
+  while (!io().stopped() && sentinel_.IsOpen()) io().run_for(kProcessCheckPeriod);
+  const bool is_closed = !sentinel_.IsOpen();
+  if (is_closed) Living::Get().CheckDescriptors();
+  if (!deletes_itself_) return;
+  thread_.detach();
+  if (!is_closed) delete this;
+  Living::Get().Ended();
+}
+
 void RealLoop::Delete(RealLoop* loop) {
   if (!Living::Get().Take(loop)) return;  // the process ends
-  const auto end = [loop] {
-    delete loop;
-    Living::Get().Ended();
-  };
-  if (on_loop) {
-    std::thread(end).detach();
-  } else {
-    end();
+  // A thread cannot wait for its own end.
+  if (std::this_thread::get_id() == loop->thread_.get_id()) {
+    loop->deletes_itself_ = true;
+    return loop->guard_.reset();
   }
+  delete loop;
+  Living::Get().Ended();
 }
 
 void RealLoop::Post(std::function<void()> work) {

@@ -2,6 +2,8 @@
 #ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_REAL_LOOP_H_
 #define BRAMAH_BRAMAH_INTERNAL_CLIENT_REAL_LOOP_H_
 
+#include <sys/stat.h>
+
 #include <atomic>
 #include <functional>
 #include <memory>
@@ -27,10 +29,26 @@ class RealLoop : public AsioLoop {
  private:
   class Living;
 
+  // A descriptor that tells whether the program has closed all of them, as a daemon does. Their numbers may be in use again.
+  class Sentinel {
+   public:
+    Sentinel();  // Throws std::system_error.
+    Sentinel(const Sentinel&) = delete;
+    ~Sentinel();
+    bool IsOpen() const;
+
+   private:
+    int fd_ = -1;
+    struct stat file_ {};
+  };
+
   RealLoop();
   ~RealLoop() override;
   static void Delete(RealLoop* loop);
+  void Run();
 
+  const Sentinel sentinel_;
+  bool deletes_itself_ = false;  // when its thread ends; only that thread uses this
   std::atomic<int> sessions_ = 0;
   asio::executor_work_guard<asio::io_context::executor_type> guard_;
   std::thread thread_;

@@ -116,9 +116,8 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   void AfterCertainty(Time until, std::function<void()> give_up);
   // Any thread: whether such a call is still to come. A clean end of the session would then free a lock too early.
   bool owes_certainty() const { return certainties_ > 0 && state() != SessionState::kEnded; }
-  // Calls `tell` on the library's thread as soon as CertainFor(handle) is no more than `before`, or,
-  // with `or_evicted`, as soon as evicted().
-  void Warn(uint64_t handle, Duration before, std::function<void()> tell, bool or_evicted = false);
+  // Calls `tell` on the library's thread as soon as CertainFor(handle, leads) is no more than `before`.
+  void Warn(uint64_t handle, Duration before, std::function<void()> tell, bool leads);
 
   // ---- what is believed (session_link_status.cc)
   SessionState state() const { return status().state; }
@@ -141,8 +140,8 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   std::string cell() const;
   // OK, unless `cell` is the name of another one than the session's, or that has another id than it should.
   absl::Status JudgeCell(std::string_view cell) const;
-  // For how long the session surely has the lock of `handle`; 0: not even now.
-  Duration CertainFor(uint64_t handle) const;
+  // For how long the session surely has the lock of `handle`; 0: not even now. With `leads`, also 0 if leaders have to stop.
+  Duration CertainFor(uint64_t handle, bool leads = false) const;
   // Returns the end of the lease, beyond which no lock has been certain so far; INT64_MIN unless the session is active.
   Time CertainUntil() const;
   // Only on the library's thread: whether some handle of the session has the lock at this path within the cell.
@@ -229,6 +228,9 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   void Publish();
   // 0 unless the session is active. REQUIRES: `mutex_` is locked.
   Duration LeaseLeft() const;
+  // Leaders have to stop when the lease has only so much left: all of it after an eviction, and the notice if a renewal is
+  // overdue. REQUIRES: `mutex_` is locked.
+  Duration NoticeToLeaders() const;
   // Passes what this session knows of its cell on to later ones.
   void UpdateRecord();
 
@@ -269,6 +271,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   Time rereading_before_step_ = kNever;
   bool late_ = false;  // as published last
   v1::SessionEnd reason_ = v1::END_UNKNOWN;  // likewise
+  uint32_t refusals_ = 0;                    // likewise
   // What belongs to the loop, and is made and destroyed on its thread.
   struct Parts {
     std::unique_ptr<Loop::Alarm> limit_alarm;

@@ -12,11 +12,13 @@ void SessionLink::OnStep() {
   const net_real::ClientView& view = parts_->client->view();
   rereading_before_step_ = rereading_since_;
   if (view.rereading != (rereading_before_step_ != kNever)) rereading_since_ = view.rereading ? loop_->Now() : kNever;
-  if (view.keepalive_overdue != late_ || view.reason != reason_) {
+  const uint32_t refusals = view.refusal == nullptr ? 0 : view.refusal->times;
+  if (view.keepalive_overdue != late_ || view.reason != reason_ || refusals != refusals_) {
+    refusals_ = refusals;
     reason_ = view.reason;
     late_ = view.keepalive_overdue;
     Publish();
-    if (evicted()) Run(IfAlive(&SessionLink::LookAtWarnings));
+    if (warnings_.has_leaders()) Run(IfAlive(&SessionLink::LookAtWarnings));
   }
   // An opening may time out before the wait for a restored cell is over. The next one goes on with that wait [D-100].
   if (view.refusal != nullptr && view.refusal->code == v1::MIXED_CELLS) UpdateRecord();
@@ -103,9 +105,9 @@ void SessionLink::AfterCertainty(Time until, std::function<void()> give_up) {
   });
 }
 
-void SessionLink::Warn(uint64_t handle, Duration before, std::function<void()> tell, bool or_evicted) {
-  Run([link = shared_from_this(), handle, before, tell = std::move(tell), or_evicted] {
-    link->warnings_.Add({handle, link->CertainFor(handle) == 0 ? kNever : std::max<Duration>(before, 0), tell, or_evicted});
+void SessionLink::Warn(uint64_t handle, Duration before, std::function<void()> tell, bool leads) {
+  Run([link = shared_from_this(), handle, before, tell = std::move(tell), leads] {
+    link->warnings_.Add({handle, link->CertainFor(handle) == 0 ? kNever : std::max<Duration>(before, 0), tell, leads});
     link->LookAtWarnings();
   });
 }
@@ -113,10 +115,13 @@ void SessionLink::Warn(uint64_t handle, Duration before, std::function<void()> t
 void SessionLink::LookAtWarnings() {
   std::unique_lock lock(*mutex_);
   const Duration left = LeaseLeft();
+  const Duration to_leaders = NoticeToLeaders();
   lock.unlock();
-  const std::vector<LockWarnings::Warning> due = warnings_.TakeDue(left, evicted());
-  if (const std::optional<Duration> notice = warnings_.LongestNotice())
-    parts_->warn_alarm->Set(loop_->Now() + left - *notice, IfAlive(&SessionLink::LookAtWarnings));
+  const std::vector<LockWarnings::Warning> due = warnings_.TakeDue(left, left <= to_leaders);
+  if (const std::optional<Duration> longest = warnings_.LongestNotice()) {
+    const Duration notice = warnings_.has_leaders() ? std::max(*longest, to_leaders) : *longest;
+    parts_->warn_alarm->Set(loop_->Now() + left - notice, IfAlive(&SessionLink::LookAtWarnings));
+  }
   for (const LockWarnings::Warning& warning : due) warning.tell();
 }
 

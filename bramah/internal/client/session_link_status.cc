@@ -5,6 +5,7 @@
 #include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/client/session_link.h"
 #include "bramah/internal/client/session_token.h"
+#include "core/api/path.h"
 #include "core/client/session/cell_record.h"
 
 namespace bramah {
@@ -38,8 +39,9 @@ SessionStatus SessionLink::status() const {
   const Duration left = belief_.lease_end - loop_->Now();
   const bool active = belief_.state == net_real::SessionState::kActive && left > 0;
   if (active) {
-    return {SessionState::kActive, absl::Nanoseconds(left), belief_.reason == v1::END_BY_OPERATOR ? WhyEnded(belief_.reason) : "",
-            belief_.late, absl::Nanoseconds(belief_.lease_length)};
+    std::string why = belief_.late ? belief_.refusal : "";
+    if (belief_.reason == v1::END_BY_OPERATOR) why = WhyEnded(belief_.reason);
+    return {SessionState::kActive, absl::Nanoseconds(left), why, belief_.late, absl::Nanoseconds(belief_.lease_length)};
   }
   if (belief_.state == net_real::SessionState::kExpired || belief_.state == net_real::SessionState::kNone) {
     return {SessionState::kEnded, absl::ZeroDuration(), WhyEnded(belief_.reason)};
@@ -105,11 +107,16 @@ Duration SessionLink::LeaseLeft() const {
   return belief_.state == net_real::SessionState::kActive ? std::max<Duration>(belief_.lease_end - loop_->Now(), 0) : 0;
 }
 
-Duration SessionLink::CertainFor(uint64_t handle) const {
+Duration SessionLink::NoticeToLeaders() const {
+  if (belief_.reason == v1::END_BY_OPERATOR) return kNever;
+  return belief_.late ? NoticeOf(belief_.lease_length) : 0;
+}
+
+Duration SessionLink::CertainFor(uint64_t handle, bool leads) const {
   if (loop_->inherited()) return 0;
   const std::lock_guard lock(*mutex_);
   const Duration left = LeaseLeft();
-  return left > 0 && parts_->client->view().Holds(HandleId(handle)) ? left : 0;
+  return left > (leads ? NoticeToLeaders() : 0) && parts_->client->view().Holds(HandleId(handle)) ? left : 0;
 }
 
 Time SessionLink::CertainUntil() const {

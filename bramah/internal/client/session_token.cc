@@ -43,7 +43,10 @@ std::optional<SessionToken> ParseToken(const std::string& text) {
 }
 
 std::optional<SessionToken> ParsePassedToken(const std::string& text) {
-  if (text.size() != 3 * kDigits + 2) return ParseToken(text.ends_with('\n') ? text : text + "\n");
+  if (text.size() != 3 * kDigits + 2) {
+    const std::string line = text.substr(0, text.find("\nfile "));
+    return ParseToken(line.substr(0, line.find_last_not_of("\r\n") + 1) + "\n");
+  }
   std::string line = absl::StrCat(std::string(kTokenStart), text, "\n");
   line[kTokenStart.size() + kDigits] = ' ';
   return ParseToken(line.erase(kTokenStart.size() + 2 * kDigits + 1, 1));

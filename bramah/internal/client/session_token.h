@@ -19,8 +19,8 @@ struct SessionToken {
 // FormatToken returns one line of text with its end. ParseToken returns nothing for text that FormatToken does not make.
 std::string FormatToken(const SessionToken& token);
 std::optional<SessionToken> ParseToken(const std::string& text);
-// The same of what a program has passed on: perhaps without the end of the line, perhaps as "id-nonce-nonce", which the library
-// once wrote.
+// The same of what a program has passed on: perhaps without the end of the line or with the second line of a token file,
+// perhaps as "id-nonce-nonce", which the library once wrote.
 std::optional<SessionToken> ParsePassedToken(const std::string& text);
 
 }  // namespace bramah

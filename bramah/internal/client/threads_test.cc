@@ -186,7 +186,7 @@ TEST_F(LibraryThreadsTest, AChildOpensASessionOfItsOwn) {
 }
 
 TEST_F(LibraryThreadsTest, OpenFailsWithoutDescriptorsAndWorksOnceTheyAreFree) {
-  for (int spare = 0; spare < 6; ++spare) {
+  for (int spare = 0; spare < 5; ++spare) {
     const int code = InChild([&] {
       const rlimit few{256, 256};
       setrlimit(RLIMIT_NOFILE, &few);
@@ -195,14 +195,41 @@ TEST_F(LibraryThreadsTest, OpenFailsWithoutDescriptorsAndWorksOnceTheyAreFree) {
       for (int i = 0; i < spare; ++i) close(taken.at(static_cast<size_t>(i)));
       const absl::Status status = Session::Open({.endpoints = endpoints_, .timeout = absl::Milliseconds(200)}).status();
       // The event loop needs at least two descriptors. With a few more, the socket may be the one that is missing.
-      const bool no_loop = absl::IsResourceExhausted(status) && Explain(status).word == "no_resources";
-      const bool no_socket = absl::IsDeadlineExceeded(status) && Explain(status).word == "unavailable";
-      if (!no_loop && (spare < 2 || (!no_socket && !status.ok()))) return 1;
+      const bool is_named = absl::IsResourceExhausted(status) && Explain(status).word == "no_resources";
+      if (!is_named && (spare < 2 || !status.ok())) return 1;
       for (size_t i = static_cast<size_t>(spare); i < taken.size(); ++i) close(taken[i]);
       return Session::Open({.endpoints = endpoints_}).ok() ? 0 : 2;
     });
     EXPECT_EQ(code, 0) << spare;
   }
+}
+
+TEST_F(LibraryThreadsTest, AfterAllDescriptorsAreClosedOldCallsFailAndANewSessionWorks) {
+  const int code = InChild([this] {
+    Session session = Open();
+    const Lock lock = session.Acquire("/ls/local/l").value();
+    Pending<Lock> wait = session.AcquireAsync("/ls/local/l", {.timeout = absl::InfiniteDuration()});
+    if (!session.Write("/ls/local/f", "").ok()) return 1;
+    closefrom(3);
+    if (Explain(wait.Get().status()).word != "inherited" || lock.held()) return 2;
+    return Open().Read("/ls/local/f").ok() ? 0 : 3;
+  });
+  EXPECT_EQ(code, 0);
+}
+
+// The limit does not bind root.
+TEST_F(LibraryThreadsTest, ALackOfThreadsIsTheErrorOfOneCall) {
+  const int code = InChild([this] {
+    Session session = Open();
+    const rlimit none{0, 0};
+    if (setrlimit(RLIMIT_NPROC, &none) != 0 || (geteuid() == 0 && setuid(65533) != 0)) return 0;
+    const absl::Status status =
+        Session::Open({.endpoints = {"localhost" + endpoints_[0].substr(endpoints_[0].rfind(':'))}, .timeout = absl::Seconds(2)})
+            .status();
+    if (std::string(status.message()).find("no thread left") == std::string::npos) return 1;
+    return session.Write("/ls/local/f", "").ok() ? 0 : 2;
+  });
+  EXPECT_EQ(code, 0);
 }
 #endif
 

@@ -29,6 +29,8 @@ bool IsMistrusted(const client::ClientView& view) {
   return view.refusal != nullptr && view.refusal->code == v1::CERTIFICATE_REFUSED;
 }
 
+bool LacksResources(const client::ClientView& view) { return view.refusal != nullptr && view.refusal->code == v1::NO_RESOURCES; }
+
 // "1s500ms"
 std::string TextOf(Duration duration) {
   const absl::Duration all = absl::Nanoseconds(duration);
@@ -41,7 +43,8 @@ std::string TextOf(Duration duration) {
 
 // One replica with a wrong clock is no reason to give up.
 bool IsHopeless(const Sought& sought, const client::ClientView& view) {
-  return IsOtherCell(sought, view) || (IsMistrusted(view) && view.refusal->times >= sought.endpoints.size());
+  return IsOtherCell(sought, view) ||
+         ((IsMistrusted(view) || LacksResources(view)) && view.refusal->times >= sought.endpoints.size());
 }
 
 absl::Status Unreached(const Sought& sought, const client::ClientView& view, const char* who) {
@@ -56,6 +59,10 @@ absl::Status Unreached(const Sought& sought, const client::ClientView& view, con
     const auto [reason, remedy] = Problem::FromLine(view.refusal->reason, "see 'bramah cert show'");
     const std::string cause = absl::StrCat(view.refusal->endpoint, " cannot be used: ", reason);
     return StatusWith(absl::StatusCode::kPermissionDenied, "certificate_refused", cause, remedy);
+  }
+  if (LacksResources(view)) {
+    const auto [cause, remedy] = Problem::FromLine(view.refusal->reason);
+    return StatusWith(absl::StatusCode::kResourceExhausted, "no_resources", cause, remedy);
   }
   const std::string where = absl::StrJoin(sought.endpoints, ",");
   const std::string cause = absl::StrCat("no ", who, " answered at ", where, " within ", TextOf(sought.patience));
@@ -98,7 +105,8 @@ absl::Status WithRefusal(const absl::Status& status, const client::ClientView& v
   if (view.refusal == nullptr || view.refusal->reason.empty()) return status;
   const Explanation before = Explain(status);
   const auto [cause, remedy] = Problem::FromLine(view.refusal->reason, before.remedy);
-  const std::string who = view.refusal->code == v1::UNKNOWN_HOST ? "" : view.refusal->endpoint + " says: ";
+  const std::string who =
+      view.refusal->code == v1::UNKNOWN_HOST || LacksResources(view) ? "" : view.refusal->endpoint + " says: ";
   return StatusWith(status.code(), before.word, absl::StrCat(before.cause, ", and ", who, cause), remedy);
 }
 

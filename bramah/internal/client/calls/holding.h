@@ -33,6 +33,7 @@ struct Holding {
   const std::shared_ptr<Callbacks> warnings = handle->link->MakeCallbacks();
   uint64_t fence = 0;
   uint32_t permit = 0;
+  bool leads = false;                  // its holder is told to stop before the lease ends
   std::atomic<bool> released = false;  // or to be
   std::atomic<bool> lost = false;      // the program was told so, and it never counts as held again
   std::atomic<size_t> calls = 0;       // So many calls of the holder are under way, which a Close would give up.

@@ -42,15 +42,15 @@ Lock::~Lock() {
 bool Lock::held() const { return certain_for() > absl::ZeroDuration(); }
 absl::Duration Lock::certain_for() const {
   if (holding_ == nullptr || holding_->over()) return absl::ZeroDuration();
-  return absl::Nanoseconds(holding_->handle->link->CertainFor(holding_->handle->id));
+  return absl::Nanoseconds(holding_->handle->link->CertainFor(holding_->handle->id, holding_->leads));
 }
 uint64_t Lock::fence() const { return holding_ == nullptr ? 0 : holding_->fence; }
 uint32_t Lock::permit() const { return holding_ == nullptr ? 0 : holding_->permit; }
 
 void Lock::WarnBefore(absl::Duration before, std::function<void()> tell) {
   if (holding_ == nullptr || tell == nullptr) return;
-  holding_->handle->link->Warn(holding_->handle->id, holding_->over() ? kNever : DurationOf(before),
-                               [warnings = holding_->warnings, tell = std::move(tell)] { warnings->Run(tell); });
+  const auto warn = [warnings = holding_->warnings, tell = std::move(tell)] { warnings->Run(tell); };
+  holding_->handle->link->Warn(holding_->handle->id, holding_->over() ? kNever : DurationOf(before), warn, holding_->leads);
 }
 
 absl::Status Lock::Write(std::string_view contents) {

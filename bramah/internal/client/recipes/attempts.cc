@@ -63,7 +63,7 @@ class Candidacy : public std::enable_shared_from_this<Candidacy> {
     const auto uncertain = [weak = weak_from_this()] {
       if (const std::shared_ptr<Candidacy> self = weak.lock()) self->OnUncertain();
     };
-    link_->Warn(Internal::HoldingOf(*lock_)->handle->id, 0, uncertain, /*or_evicted=*/true);
+    link_->Warn(Internal::HoldingOf(*lock_)->handle->id, 0, uncertain, /*leads=*/true);
     holding_ = Internal::HoldingOf(*lock_);
     callbacks_->Run([tell = tell_, lock = lock_] { tell(lock); });
   }
@@ -72,8 +72,9 @@ class Candidacy : public std::enable_shared_from_this<Candidacy> {
     if (holding_ == nullptr) return;
     const SessionStatus session = link_->status();
     std::string why = holding_->released ? "this program released it" : "its file was removed";
+    if (session.late && !holding_->released) why = "no master has renewed its lease";
     if (link_->ending()) why = "its session has ended";
-    if (session.state == SessionState::kJeopardy) why = Problem::FromLine(session.why).cause;
+    if (session.state != SessionState::kEnded && !session.why.empty()) why = Problem::FromLine(session.why).cause;
     if (link_->evicted()) why = "an operator ended the session";
     Lose(why, /*delayed=*/true);
     failed_();

@@ -87,6 +87,7 @@ Pending<Lock> LeadAt(const std::shared_ptr<SessionLink>& link, std::string_view 
   acquiring.Then([promise, address = std::string(address)](absl::StatusOr<Lock> acquired) {
     if (!acquired.ok() || promise.done()) return promise.Set(std::move(acquired));
     const auto lock = std::make_shared<Lock>(*std::move(acquired));
+    Internal::HoldingOf(*lock)->leads = true;
     promise.OnCancel([holding = Internal::HoldingOf(*lock)] { holding->GiveBack(); });
     lock->WriteAsync(address).Via(nullptr).Then([promise, lock](const absl::Status& written) {
       if (written.ok()) return promise.Set(std::move(*lock));
