@@ -30,6 +30,7 @@ constexpr HelpExamples kHelpExamples[] = {
     {"sim explore", "bramah sim explore election --depth 8"},
     {"lock", "bramah lock /ls/local/job -- echo working",
      R"sh(bramah lock --try /ls/local/job -- sh -c 'echo "my fencing token is $BRAMAH_LOCK_GENERATION"')sh"},
+    {"primary", "bramah elect /ls/local/primary --value host-a:8080 -- bramah primary /ls/local/primary"},
     {"elect", "bramah elect /ls/local/primary --value host-a:8080 -- echo serving"},
     {"check", R"sh(bramah lock /ls/local/job -- sh -c 'bramah check "$BRAMAH_SEQUENCER"')sh"},
     {"locks", "bramah locks list"},

@@ -37,8 +37,8 @@ void AddHelpGroup(CLI::App& app, Context& context, const std::string& heading,
 void AddSubcommands(CLI::App& app, Context& context) {
   AddHelpGroup(app, context, "Simulate", {AddSimVerbs});
   AddHelpGroup(app, context, "Use a cell",
-               {AddLockVerb, AddElectVerb, AddCheckVerb, AddLocksVerbs, AddFileVerbs, AddAclVerb, AddBatchVerb, AddWatchVerb,
-                AddSessionVerb, AddZnodeVerbs});
+               {AddLockVerb, AddElectVerb, AddPrimaryVerb, AddCheckVerb, AddLocksVerbs, AddFileVerbs, AddAclVerb, AddBatchVerb,
+                AddWatchVerb, AddSessionVerb, AddZnodeVerbs});
   AddHelpGroup(app, context, "Operate a cell",
                {AddServerVerb, AddCellVerbs, AddStatusVerb, AddDashboardVerb, AddMembersVerbs, AddSessionsVerbs, AddSnapshotVerbs,
                 AddCertVerbs, AddLogVerbs, AddBenchVerb, AddProxyVerb, AddMirrorVerb, AddDnsVerb});

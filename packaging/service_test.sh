@@ -42,3 +42,24 @@ DPKG_ROOT=$work/root sh packaging/debian/postrm remove
 [ -L "$wants/bramah@demo.service" ] || fail "removing the package has disabled a replica"
 DPKG_ROOT=$work/root sh packaging/debian/postrm purge
 [ "$(ls "$wants")" = other.service ] || fail "after a purge, these are enabled: $(ls "$wants")"
+
+# The manual's unit for an elected service: its command line starts a server, which reloads, and then stops with success.
+manual() { sed -n "s/^$1=//p" docs/locks.md; }
+mkdir "$work/report"
+mkfifo "$work/said"
+printf '#!/bin/sh\ntrap "echo reloaded" HUP\necho serving\nwhile :; do sleep 0.01; done\n' > "$work/server"
+chmod +x "$work/server"
+eval "$("$bramah" cell up -n 1 --detach --dir "$work/cell")"
+trap '"$bramah" cell down --dir "$work/cell"' EXIT
+read -r -a words < <(manual ExecStart |
+  sed "s,/usr/bin/bramah,$bramah,; s,/usr/local/bin/report,$work/server,; s,%H,host,; s,%t,$work,")
+env --default-signal "${words[@]}" > "$work/said" &
+service=$!
+exec 3< "$work/said"
+says() { read -r -t 60 -u 3 line && [[ $line == $1* ]] || fail "the elected service does not say: $1"; }
+says "elected host:8080"
+says serving
+MAINPID=$service sh -c "$(manual ExecReload | sed 's,^/bin/,,')"
+says reloaded
+kill "$service"
+wait "$service" || [ $? = "$(manual SuccessExitStatus)" ] || fail "a stop of the elected service counts as a failure"

@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "cli/process/process.h"
 #include "core/base/hash.h"
+#include "net_real/base/clock.h"
 #include "net_real/base/input.h"
 #include "net_real/base/words.h"
 
@@ -57,6 +58,11 @@ bool HasVariable(const fs::path& process, const std::string& name) {
 
 // The name differs for each token, so that nested commands carry all their marks. It is too short to reveal the token.
 std::string MarkOf(const SessionToken& token) { return absl::StrCat("BRAMAH_RUN_", absl::Hex(Hash64(FormatToken(token)))); }
+
+std::string OriginOf(const struct stat& file) {
+  const uint64_t boot = net_real::MachineStart();
+  return boot == 0 ? "" : absl::StrCat("file ", absl::Hex(FoldHash(FoldHash(boot, file.st_dev), file.st_ino), absl::kZeroPad16));
+}
 
 // A process that was killed a moment ago may still be ending. Returns whether `done` became true, and reduces `patience`.
 bool RetryUntil(absl::FunctionRef<bool()> done, Duration& patience) {
@@ -110,6 +116,7 @@ std::optional<Failure> TokenFile::Open(const std::string& path, Duration patienc
   if (error == EWOULDBLOCK) return InUse(FindProcess([&status](const fs::path& process) { return HasOpen(process, status); }));
   if (error != 0) return Unusable("lock", error);
   HandOn();
+  origin_ = OriginOf(status);
   std::string text;
   const std::optional<Failure> unread = net_real::ReadText(fd_, "the token file " + path, kTokenBytesMax, &text);
   if (unread.has_value() && unread->exit_code == net_real::kExitIo) return unread;
@@ -124,6 +131,7 @@ std::optional<Failure> TokenFile::Open(const std::string& path, Duration patienc
   const auto marked = [mark = MarkOf(*former_)](const fs::path& process) { return HasVariable(process, mark); };
   pid_t user = 0;
   if (!RetryUntil([&] { return (user = FindProcess(marked)) == 0; }, patience)) return InUse(user);
+  if (origin_.empty() || !net_real::Trimmed(text).ends_with(origin_)) former_.reset();
   return std::nullopt;
 }
 
@@ -134,7 +142,7 @@ Failure TokenFile::Refused() const {
 
 // Every token has the same length, so that a crash leaves one or the other. Synced before the session holds anything.
 std::optional<Failure> TokenFile::Keep(const SessionToken& token) {
-  const std::string text = FormatToken(token);
+  const std::string text = FormatToken(token) + origin_ + "\n";
   const ssize_t bytes = pwrite(fd_, text.data(), text.size(), 0);
   if (bytes != static_cast<ssize_t>(text.size())) return Unusable("write", bytes < 0 ? errno : ENOSPC);
   // An editor may have made the file longer.

@@ -4,6 +4,9 @@
 // whoever gets it knows that the process which used the session is gone, and all that worked under it. Many programs close
 // inherited files, and a copy of the file has no lock, so a command also inherits a variable that marks it as a user of the
 // token.
+//
+// All that is known only of one file on one running machine. A second line therefore names the file and the machine's boot, and
+// the token of a copy, or of an earlier boot, takes over nothing.
 #ifndef BRAMAH_CLI_CLIENT_TOKEN_FILE_H_
 #define BRAMAH_CLI_CLIENT_TOKEN_FILE_H_
 
@@ -31,7 +34,7 @@ class TokenFile {
   // has it locked or has the token's mark after `patience`, 65 if it holds something else, 77 if it is another user's, 74 if it
   // cannot be used. REQUIRES: not open.
   std::optional<net_real::Failure> Open(const std::string& path, Duration patience = kPatience);
-  // What the file held when it was opened: of a process that is gone.
+  // What the file held when it was opened: of a process that is certainly gone.
   const std::optional<SessionToken>& former() const { return former_; }
   // What it means that the cell does not let this user end the session that the file names.
   net_real::Failure Refused() const;
@@ -51,6 +54,7 @@ class TokenFile {
 
   std::string path_;
   int fd_ = -1;
+  std::string origin_;  // the second line of this file; empty if the boot is unknown
   std::string mark_;
   std::optional<SessionToken> former_;
 };

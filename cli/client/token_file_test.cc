@@ -121,7 +121,6 @@ TEST_F(TokenFileTest, NobodyElseMayReadOneThatWasThereBefore) {
   ASSERT_EQ(chmod(path_.c_str(), 0666), 0);
   TokenFile file;
   ASSERT_FALSE(file.Open(path_).has_value());
-  EXPECT_EQ(file.former(), token_);
   struct stat status;
   ASSERT_EQ(stat(path_.c_str(), &status), 0);
   EXPECT_EQ(status.st_mode & 0777, 0600u);
@@ -143,7 +142,24 @@ TEST_F(TokenFileTest, ANewTokenReplacesAllOfALongerText) {
   ASSERT_FALSE(file.Open(path_).has_value());
   ASSERT_FALSE(file.Keep(token_).has_value());
   std::ifstream in(path_);
-  EXPECT_EQ(std::string(std::istreambuf_iterator<char>(in), {}), FormatToken(token_));
+  const std::string text(std::istreambuf_iterator<char>(in), {});
+  EXPECT_EQ(text.substr(0, text.size() - 17), FormatToken(token_) + "file ");
+}
+
+TEST_F(TokenFileTest, NeitherACopyNorAFileOfAnotherBootTakesOver) {
+  const std::string original = path_ + "-original";
+  {
+    TokenFile file;
+    ASSERT_FALSE(file.Open(original).has_value());
+    ASSERT_FALSE(file.Keep(token_).has_value());
+  }
+  fs::copy_file(original, path_);
+  for (const std::string origin : {"copied", "", "file 0123456789abcdef\n"}) {
+    if (origin != "copied") Write(FormatToken(token_) + origin);
+    TokenFile file;
+    ASSERT_FALSE(file.Open(path_).has_value());
+    EXPECT_FALSE(file.former().has_value()) << origin;
+  }
 }
 
 TEST_F(TokenFileTest, WhatIsNoTokenIsRefusedAndLeftAlone) {

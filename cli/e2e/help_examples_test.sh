@@ -38,7 +38,7 @@ simulate() {
 use_a_local_cell() {
   try_and_stop cell BRAMAH_ENDPOINTS
   try "cell up"
-  try_each "" lock elect check put ls cat stat add batch create rm locks "locks list" mirror bench acl
+  try_each "" lock elect primary check put ls cat stat add batch create rm locks "locks list" mirror bench acl
   try_each znode "znode "{ls,cat,stat} status sessions "sessions list" snapshot "snapshot "{save,info,verify}
   code=1 try "snapshot diff"
   try_and_stop watch watching

@@ -7,8 +7,10 @@
 #include <iterator>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <vector>
 
+#include "cli/process/descendants.h"
 #include "cli/testing/test_cell.h"
 #include "cli/testing/test_terminal.h"
 
@@ -201,6 +203,24 @@ TEST_F(JobTest, CtrlCReachesACommandThatHasMadeAGroupOfItsOwn) {
   EXPECT_TRUE(IsFree());
 }
 
+TEST_F(JobTest, AWarningFromTheBackgroundDoesNotSuspendTheJob) {
+  Terminal terminal(environment_);
+  terminal.Type("stty tostop; $b lock $l -- sh -c 'sleep 600 & echo $! > $w/below' &\n");
+  const pid_t worker = ProcessIn("below");
+  ASSERT_TRUE(terminal.Shows("still runs and keeps the lock")) << terminal.screen();
+  EXPECT_EQ(StateOf(worker), 'S');
+}
+
+TEST_F(JobTest, AScriptGetsTheTerminalBackFromAShellThatWasKilled) {
+  std::ofstream(scratch_ + "/script") << "$b lock $l -- bash --norc --noprofile --noediting -ic 'kill -9 $$'\n"
+                                      << "echo asks; read x; echo got-$x\n";
+  Terminal terminal(environment_);
+  terminal.Type("sh $w/script\n");
+  ASSERT_TRUE(terminal.Shows("asks")) << terminal.screen();
+  terminal.Type("it\n");
+  EXPECT_TRUE(terminal.Shows("got-it")) << terminal.screen();
+}
+
 TEST_F(JobTest, ACommandIsGivenTheSignalSettingsOfItsStarter) {
   const std::string settings = "env --ignore-signal=INT,HUP,CHLD,USR1 --block-signal=USR2,WINCH ";
   const std::string tell = "grep -E 'Sig(Blk|Ign)' /proc/self/status";
@@ -227,7 +247,7 @@ TEST_F(JobTest, ASignalReachesAStoppedCommandAndWhatItHasStarted) {
 
 // The shell dies of the signal at once. The worker notices that, and then looks whether the lock is still held.
 TEST_F(JobTest, AfterEachFatalSignalTheLockStaysUntilTheWorkersAreGone) {
-  std::ofstream(scratch_ + "/worker") << "trap '' $1; echo $$ > $w/worker$1\n"
+  std::ofstream(scratch_ + "/worker") << "trap '' $1 TERM; echo $$ > $w/worker$1\n"
                                       << "while kill -0 $PPID 2> /dev/null; do sleep 0.01; done\n"
                                       << "$b check \"$BRAMAH_SEQUENCER\" > /dev/null; echo checked $?\n";
   for (const int number :
@@ -244,7 +264,7 @@ TEST_F(JobTest, AfterEachFatalSignalTheLockStaysUntilTheWorkersAreGone) {
   EXPECT_TRUE(IsFree());
 }
 
-TEST_F(JobTest, ASignalEndsAWorkerInAnotherProcessGroupButNotADaemon) {
+TEST_F(JobTest, SigtermEndsWorkersInOtherProcessGroupsAndSessions) {
   std::ofstream(scratch_ + "/worker") << "echo $$ > $w/$1; exec sleep 600\n";
   const auto holder = Script("exec $b lock $l -- sh -c 'setsid sh $w/worker below & timeout 600 sh $w/worker timed; true'");
   const pid_t daemon = ProcessIn("below");
@@ -252,26 +272,141 @@ TEST_F(JobTest, ASignalEndsAWorkerInAnotherProcessGroupButNotADaemon) {
   holder->process().Signal(SIGTERM);
   EXPECT_EQ(holder->Wait().code, 128 + SIGTERM);
   EXPECT_TRUE(IsGone(timed));
-  EXPECT_FALSE(IsGone(daemon));
+  EXPECT_TRUE(IsGone(daemon));
   EXPECT_TRUE(IsFree());
 }
 
 // A warning that nobody reads must not end the holder while a worker runs.
 TEST_F(JobTest, TheHolderIgnoresAClosedPipeAndItsCommandDoesNot) {
-  const auto holder = Script("exec env --default-signal $b lock $l -- sh -c 'sleep 600 & echo $! > $w/below; exit 255'");
+  const auto holder = Script("exec env --default-signal $b lock $l -- sh -c 'sleep 600 & echo $! > $w/below'");
   const pid_t worker = ProcessIn("below");
   const std::string status = Read("/proc/" + std::to_string(holder->process().pid()) + "/status");
   constexpr uint64_t kPipe = uint64_t{1} << (SIGPIPE - 1);
   EXPECT_EQ(SignalsAfter(status, "SigIgn:") & kPipe, kPipe);
   EXPECT_EQ(SignalsAfter(Read("/proc/" + std::to_string(worker) + "/status"), "SigIgn:") & kPipe, 0U);
   ASSERT_EQ(kill(worker, SIGKILL), 0);
-  EXPECT_EQ(holder->Wait().code, 255);
+  EXPECT_EQ(holder->Wait().code, 0);
 }
 
-TEST_F(JobTest, ACommandThatEndsByItselfMayLeaveADaemonBehind) {
-  EXPECT_EQ(Script("$b lock $l -- sh -c 'sleep 600 & echo $! > $w/below'")->Wait().code, 0);
+// The worker counts its signals, and finishes its cleanup only after the holder has handed on a later SIGWINCH.
+TEST_F(JobTest, OneSigtermReachesEachProcessOnceWhoeverItIsSentTo) {
+  std::ofstream(scratch_ + "/worker") << "trap 'echo term >> $w/$1' TERM; trap 'kill -WINCH $(cat $w/next); exit' WINCH\n"
+                                      << "echo $$ > $w/$1-pid; while :; do sleep 0.01; done\n";
+  const std::string job = "sh -c 'setsid sh $w/worker outside & sh $w/worker inside & echo $! > $w/next; exec sh $w/worker top'";
+  for (const std::string locks : {"$b lock $l -- ", "$b lock $l -- $b lock $l-2 -- "}) {
+    for (const std::string target : {"holder", "group", "all", "children"}) {
+      SCOPED_TRACE(locks + target);
+      for (const char* name : {"top", "inside", "outside"}) {
+        for (const char* suffix : {"", "-pid"}) fs::remove(scratch_ + "/" + name + suffix);
+      }
+      const auto holder = Script("exec setsid " + locks + job);
+      const std::vector<pid_t> workers = {ProcessIn("top-pid"), ProcessIn("inside-pid"), ProcessIn("outside-pid")};
+      const pid_t first = holder->process().pid();
+      ASSERT_EQ(kill(target == "group" ? -first : first, SIGTERM), 0);
+      for (const pid_t process : target == "all" ? Descendants(first, 0) : std::vector<pid_t>()) kill(process, SIGTERM);
+      for (const pid_t child : target == "children" ? Children(first) : std::vector<pid_t>()) {
+        EXPECT_EQ(Read("/proc/" + std::to_string(child) + "/cmdline"), "lock-watchdog") << "pkill -f must not match it";
+        kill(child, SIGTERM);
+      }
+      ASSERT_TRUE(WaitFor([&] { return Read(scratch_ + "/outside") == "term\n"; }));
+      ASSERT_EQ(kill(first, SIGWINCH), 0);
+      ASSERT_TRUE(WaitFor([&] { return IsGone(workers[0]) && IsGone(workers[1]); }));
+      for (const char* name : {"top", "inside", "outside"}) EXPECT_EQ(Read(scratch_ + "/" + name), "term\n") << name;
+      EXPECT_FALSE(IsFree());
+      kill(workers[2], SIGKILL);
+      holder->Wait();
+      EXPECT_TRUE(IsFree());
+    }
+  }
+}
+
+TEST_F(JobTest, ASignalToReloadReachesOnlyTheCommand) {
+  const auto holder = Script("exec env --default-signal $b elect $l --value a -- sh -c '"
+                             "trap \"echo reloads\" HUP; sleep 600 & echo $! > $w/below; while :; do wait; done'");
+  const pid_t worker = ProcessIn("below");
+  holder->process().Signal(SIGHUP);
+  ASSERT_TRUE(WaitFor([&] { return holder->out().ends_with("reloads\n"); }));
+  EXPECT_FALSE(IsGone(worker));
+  holder->process().Signal(SIGTERM);
+  EXPECT_EQ(holder->Wait().code, 128 + SIGTERM);
+}
+
+TEST_F(JobTest, BackgroundWorkKeepsTheLockUntilASignalStopsIt) {
+  const auto holder = Script("exec $b lock $l -- sh -c 'setsid sleep 600 & echo $! > $w/below'");
+  const pid_t worker = ProcessIn("below");
+  const std::string named = "but process " + std::to_string(worker) + " (sleep) still runs and keeps the lock";
+  ASSERT_TRUE(WaitFor([&] { return holder->err().find(named) != std::string::npos; })) << holder->err();
+  EXPECT_FALSE(IsFree());
+  holder->process().Signal(SIGTERM);
+  EXPECT_EQ(holder->Wait().code, 0);
+  EXPECT_TRUE(IsGone(worker));
+  EXPECT_TRUE(IsFree());
+}
+
+TEST_F(JobTest, ACommandThatSucceedsMayLeaveADaemonBehind) {
+  std::ofstream(scratch_ + "/daemon") << "echo $$ > $w/below; for fd in /proc/$$/fd/*; do eval \"exec ${fd##*/}>&-\"; done\n"
+                                      << "exec sleep 600\n";
+  EXPECT_EQ(Script("$b lock $l -- setsid -f bash $w/daemon")->Wait().code, 0);
   EXPECT_FALSE(IsGone(ProcessIn("below")));
   EXPECT_TRUE(IsFree());
+}
+
+TEST_F(JobTest, AJobThatIsStoppedEndsEvenIfItIgnoresSigterm) {
+  for (const auto& [verb, end, code] : {std::tuple("lock", "exit 3", 3), std::tuple("lock", "kill -9 $$", 137),
+                                        std::tuple("elect --value a", "exit 0", 0),
+                                        std::tuple("lock --hold-at-most 1s", "wait", 124)}) {
+    fs::remove(scratch_ + "/below");
+    const std::string command = std::string("sh -c 'trap \"\" TERM; setsid sleep 600 & echo $! > $w/below; ") + end + "'";
+    EXPECT_EQ(Script(std::string("$b ") + verb + " --kill-after 100ms $l -- " + command)->Wait().code, code) << verb << end;
+    EXPECT_TRUE(IsGone(ProcessIn("below"))) << verb << end;
+    EXPECT_EQ(Run({"lock", "--try", kLock, "--", "true"}).code, 0) << "there is no lock-delay";
+  }
+}
+
+TEST_F(JobTest, AFullPipeDelaysNeitherAStartNorAnExit) {
+  const std::string full = "mkfifo $w/pipe; exec 3<> $w/pipe; dd if=/dev/zero of=$w/pipe oflag=nonblock bs=1 2> /dev/null; ";
+  EXPECT_EQ(
+      Script(full + "$b elect --value a --hold-at-most 1s $l -- sh -c 'echo $$ > $w/pid; exec sleep 600' >&3 2>&3")->Wait().code,
+      124);
+  EXPECT_TRUE(IsGone(ProcessIn("pid")));
+  EXPECT_TRUE(IsFree());
+}
+
+TEST_F(JobTest, AWaiterLeavesTheQueueWithEachFatalSignalAndRejoinsItAfterARemoval) {
+  const auto waiters = [this] { return json::parse(Run({"stat", "-o", "json", kLock}).out)["lock_waiters"]; };
+  const auto holder = Script("exec $b lock --lease 2s --lock-delay 0s $l -- sh -c 'echo $$ > $w/pid; exec sleep 600'");
+  ProcessIn("pid");
+  for (const int number : {SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGPIPE, SIGALRM, SIGTERM, SIGXCPU, SIGRTMIN + 1}) {
+    const auto waiter = Script("exec env --default-signal $b lock $l -- true");
+    ASSERT_TRUE(WaitFor([&] { return waiters() == 1; }));
+    waiter->process().Signal(number);
+    EXPECT_EQ(waiter->Wait().code, 128 + number);
+    EXPECT_EQ(waiters(), 0) << number;
+  }
+  const auto standby = Start({"elect", "--timeout", "1m", "--value", "b", kLock, "--", "true"});
+  ASSERT_TRUE(WaitFor([&] { return waiters() == 1; }));
+  ASSERT_EQ(Run({"rm", "--force", kLock}).code, 0);
+  EXPECT_EQ(holder->Wait().code, 76);
+  EXPECT_EQ(standby->Wait().code, 0);
+}
+
+TEST_F(JobTest, OnlyALivePrimaryIsPrinted) {
+  EXPECT_EQ(Run({"primary", kLock}).code, 75);
+  const Finished inside = Script("$b elect --value host-a $l -- $b primary $l")->Wait();
+  EXPECT_TRUE(inside.out.ends_with("\nhost-a\n")) << inside.out << inside.err;
+  const Finished after = Run({"primary", kLock});
+  EXPECT_EQ(after.code, 75);
+  EXPECT_EQ(after.out, "");
+}
+
+TEST_F(JobTest, WithoutProcNothingIsLockedOrRun) {
+  const std::string hidden = "unshare --map-root-user --mount sh -c 'mount -t tmpfs none /proc && exec \"$@\"' sh ";
+  if (Script(hidden + "$b --version")->Wait().code != 0) GTEST_SKIP() << "this needs a mount namespace, and no sanitizer";
+  const Finished run = Script(hidden + "$b lock $l -- echo ran")->Wait();
+  EXPECT_EQ(run.code, 78);
+  EXPECT_EQ(run.out, "");
+  EXPECT_EQ(run.err.find("bramah: cannot_supervise: "), 0U) << run.err;
+  EXPECT_EQ(Run({"stat", kLock}).code, 75);
 }
 
 // Its process would be root's under sudo. Here `bramah` runs as nobody and passes on the capabilities to change the user, so the test

@@ -184,6 +184,10 @@ std::vector<ReleasedRow> ClientRows() {
       {"lock /ls/local/lock -- sh -c './bramah rm --force /ls/local/lock > /dev/null; sleep 600'", 76, "lock_lost"},
       {"lock /ls/local/held --timeout 2s -- true", 75, "lock_timeout"},
       {"elect /ls/local/primary --value 1 &", 0, "", "event value generation"},
+      {"lock /ls/local/timed --hold-at-most 1ms -- sleep 600", 124, "held_too_long"},
+      {"put /ls/local/held address", 0},
+      {"primary /ls/local/held", 0, "", "value generation"},
+      {"primary /ls/local/primary", 75, "no_primary"},
       {"locks list", 0, "",
        "locks{path permits holder_count waiter_count holders{session principal address pid mode age_ms since generation "
        "permit} waiters lock_delay_ms}"},

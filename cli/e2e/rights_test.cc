@@ -50,6 +50,7 @@ const ConnectingCommand kConnectingCommands[] = {
     {"session", "", "", 77, "active"},
     {"lock", "/ls/solo/$WHO -- true"},
     {"elect", "/ls/solo/$WHO --value 1 -- true"},
+    {"primary", "/ls/solo/held"},
     {"check", "$SEQUENCER"},
     {"rm", "/ls/solo/$WHO"},
     {"create", "--dir /ls/solo/zone-$WHO"},
@@ -165,6 +166,7 @@ TEST_F(RightsTest, EachSubcommandNeedsItsRightAndOperatorsAreLogged) {
   const auto holder = StartBramah(
       {"lock", "/ls/solo/held", "--", "sh", "-c", "echo \"$BRAMAH_SESSION $BRAMAH_SEQUENCER\"; exec sleep 600"}, As("ann"));
   ASSERT_TRUE(WaitFor([&] { return holder->out().ends_with('\n'); })) << holder->err();
+  ASSERT_EQ(Bramah({"put", "/ls/solo/held", "address"}, As("ann")).code, 0);
   places_["$SESSION"] = WordsOf(holder->out()).at(0);
   places_["$SEQUENCER"] = WordAfter(holder->out(), " ");
 

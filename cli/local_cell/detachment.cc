@@ -10,13 +10,13 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
-#include <filesystem>
 #include <set>
 #include <sstream>
 #include <tuple>
 #include <utility>
 
 #include "cli/process/loop.h"
+#include "cli/process/process.h"
 #include "net_real/base/clock.h"
 #include "ui/terminal/text.h"
 
@@ -24,18 +24,6 @@ namespace bramah::cli {
 namespace {
 
 constexpr size_t kStartLogBytesMax = 1 << 20;
-
-// Any inherited descriptor may be a pipe whose reader waits for its end.
-void CloseInheritedFiles(int except) {
-  std::set<int> inherited;
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", error)) {
-    inherited.insert(static_cast<int>(ParseNumber(entry.path().filename().string()).value_or(0)));
-  }
-  for (const int fd : inherited) {
-    if (fd > STDERR_FILENO && fd != except) close(fd);
-  }
-}
 
 // Appends what has arrived to `text`. Returns whether the peer has finished sending.
 bool ReceiveAnnouncement(int socket, std::string& text) {
@@ -98,7 +86,7 @@ int Detachment::Run(const Context& context, const std::function<int(Detachment&)
   setsid();
   unblock();
   dup2(null, STDIN_FILENO);
-  CloseInheritedFiles(/*except=*/ends[1]);
+  CloseFiles(STDERR_FILENO + 1, /*except=*/ends[1]);  // Any of them may be a pipe whose reader waits for its end.
   if (context.json) setenv("BRAMAH_OUTPUT", "json", 1);  // The replicas' errors are passed on to the caller.
   Detachment detachment(ends[1]);
   return supervise(detachment);

@@ -6,15 +6,13 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <utility>
 
-#include "asio/io_context.hpp"
-#include "asio/post.hpp"
 #include "bramah/client.h"
 #include "cli/client/library.h"
 #include "cli/client/token_file.h"
-#include "cli/process/loop.h"
+#include "cli/lock/holder.h"
 #include "core/base/time.h"
+#include "services/guard/job.h"
 
 namespace bramah::cli {
 
@@ -28,11 +26,11 @@ struct LockWish {
   Duration lease = 0;       // of the session; 0: the cell's
   bool ephemeral = false;   // as in LockOptions, and the next
   bool parents = false;
-  Duration hold_at_least = 0;  // from the start of the command, even if that ends sooner
+  guard::JobRules rules;
   std::string token;        // file for the token of the session; empty: none is kept
 };
 
-// --lock-delay, whose default is `lock_delay`, --lease, --ephemeral and --parents.
+// --lock-delay, whose default is `lock_delay`, --lease, --hold-at-most, --kill-after, --ephemeral and --parents.
 void AddLockOptions(CLI::App& verb, Duration lock_delay, const std::shared_ptr<LockWish>& wish);
 
 // --token, which sets `path`.
@@ -55,6 +53,9 @@ struct Holding {
 
   // Until when the lock surely is held, by net_real::Now; 0: it is not certain any more.
   Time CertainUntil() const;
+  guard::GuardTimes Times() const;
+  // Leaves the lock to its lease and its lock-delay. Returns why it was not certain any more.
+  std::string Abandon();
 
   TokenFile token;
   std::optional<Session> session;
@@ -63,25 +64,13 @@ struct Holding {
 };
 
 // Begins what goes on while the lock belongs to others, and ends with the subscription. Its callbacks post to the loop.
-using Waiting = std::function<Subscription(Session&, const std::shared_ptr<asio::io_context>&)>;
+using Waiting = std::function<Subscription(Session&)>;
 
 // Opens a session and the file (creating it if needed), and acquires the lock. Without --timeout and --try it waits for ever,
 // also for a cell that cannot be reached, and says so once; a session that is lost while it waits is followed by another.
-std::optional<Interruption> GetLock(const Context& context, const LockWish& wish, std::unique_ptr<Holding>* holding,
+// If the file is removed meanwhile, it waits for the next one.
+std::optional<Interruption> GetLock(Holder& holder, const LockWish& wish, std::unique_ptr<Holding>* holding,
                                     const Waiting& waiting = nullptr);
-
-// Runs the loop until the result is there; nothing if `over` is true first.
-template <class T>
-std::optional<typename Pending<T>::Result> Await(Pending<T> pending, const std::shared_ptr<asio::io_context>& io,
-                                                 const std::function<bool()>& over) {
-  using Result = typename Pending<T>::Result;
-  const auto result = std::make_shared<std::optional<Result>>();  // shared, as the loop: it may come when nobody waits any more
-  pending.Then([io, result](Result came) {
-    asio::post(*io, [result, came = std::move(came)]() mutable { result->emplace(std::move(came)); });
-  });
-  RunUntil([&] { return result->has_value() || over(); }, *io);
-  return std::move(*result);
-}
 
 // "host:port,host:port", as --endpoints takes it.
 std::string EndpointList(const Context& context);
@@ -89,6 +78,8 @@ std::string EndpointList(const Context& context);
 // The lock is not certain any more.
 inline constexpr char kUnreached[] = "the local lease expired while the cell was unreachable";
 Failure LockLost(const std::string& name, const std::string& what);
+// The hold has ended because of --hold-at-most.
+Failure HeldTooLong(const LockWish& wish);
 
 }  // namespace bramah::cli
 

@@ -17,9 +17,9 @@
 #include "cli/lock/watchdog.h"
 #include "cli/process/loop.h"
 #include "cli/process/process.h"
-#include "core/base/problem.h"
 #include "net_real/base/clock.h"
-#include "services/guard/child_guard.h"
+#include "services/guard/job.h"
+#include "ui/terminal/interrupt.h"
 #include "ui/terminal/text.h"
 
 namespace bramah::cli {
@@ -30,23 +30,15 @@ using net_real::Now;
 constexpr Duration kSurveyPeriod = 1 * kSecond;           // of all that the command has started
 constexpr Duration kAlone = 100 * kMillisecond;           // a Ctrl-Z has reached this process by then
 constexpr Duration kCatchUp = 200 * kMillisecond;         // for answers that came while this process was stopped
-constexpr Duration kAwaitedSilently = 5 * kSecond;        // what a signalled command has left running
-constexpr Duration kLastWords = 1 * kSecond;              // until everybody who got SIGKILL is gone, if the kernel has time
 
-// Everything that can be caught and has no meaning of its own between the two processes (faults, SIGCHLD, SIGPIPE, SIGCONT, and
-// what stops whoever uses the terminal from the background).
-const std::vector<int> kForwarded = {SIGHUP,  SIGINT,  SIGQUIT,   SIGUSR1, SIGUSR2,  SIGALRM, SIGTERM, SIGURG,
-                                     SIGXCPU, SIGXFSZ, SIGVTALRM, SIGPROF, SIGWINCH, SIGIO,   SIGPWR,  SIGTSTP};
+// With the fatal ones, these are all that can be caught and have no meaning of their own between the two processes. The others
+// are faults, SIGCHLD, SIGPIPE, SIGCONT, and those that stop a process.
+const std::vector<int> kHarmlessSignals = {SIGURG, SIGWINCH};
 
-// Keys and windows tell the whole foreground group. A closed terminal may tell the leader of its session alone.
-bool ReachedTheGroup(const Arrival& arrival) {
-  return arrival.from_kernel && (arrival.number == SIGINT || arrival.number == SIGQUIT || arrival.number == SIGWINCH);
+bool IsHandedOn(int number) {
+  return (std::ranges::count(FatalSignals(), number) > 0 || std::ranges::count(kHarmlessSignals, number) > 0) &&
+         !IsIgnored(number);
 }
-
-bool AsksToEnd(int number) { return number == SIGTERM || number == SIGHUP || number == SIGINT || number == SIGQUIT; }
-
-// Whether a process that does not catch it ends.
-bool IsFatal(int number) { return number != SIGURG && number != SIGWINCH && number != SIGTSTP; }
 
 // Whether the process has become another user's, so that this one may not signal it.
 bool IsOutOfReach(pid_t process) { return kill(process, 0) != 0 && errno == EPERM; }
@@ -65,6 +57,16 @@ pid_t ForegroundGroup() {
 void GiveTerminalTo(pid_t group) {
   const int terminal = OpenTerminal();
   if (tcgetpgrp(terminal) == getpgrp()) tcsetpgrp(terminal, group);
+  close(terminal);
+}
+
+// An interactive shell that is killed leaves the terminal with its own group, where the caller's next read would suspend it.
+void TakeTerminalFrom(pid_t group) {
+  const int terminal = OpenTerminal();
+  if (tcgetpgrp(terminal) == group) {
+    signal(SIGTTOU, SIG_IGN);
+    tcsetpgrp(terminal, getpgrp());
+  }
   close(terminal);
 }
 
@@ -103,28 +105,37 @@ void HandOnGlobals(const Context& context, std::map<std::string, std::string>& e
 
 class Run {
  public:
-  Run(const Context& context, Holding& holding, const LockWish& wish) : context_(context), holding_(holding), wish_(wish) {}
+  Run(Holder& holder, Holding& holding, const LockWish& wish) : holder_(holder), holding_(holding), wish_(wish) {}
 
-  int operator()(const std::vector<std::string>& argv) {
-    asio::io_context io;
-    const Signals signals(io, kForwarded, [this](const Arrival& arrival) { On(arrival); });
+  int operator()() {
+    asio::io_context& io = *holder_.io();
+    const Signals harmless(io, kHarmlessSignals, [this](int number) { Hear(number, guard::Listener::kHolder); });
+    const Signals stops(io, {SIGTSTP}, [this](const Arrival& arrival) { Pause(arrival); });
     signal(SIGCHLD, SIG_DFL);  // If it were ignored, nobody would learn how a child has ended.
     const Signals ended(io, {SIGCHLD}, [](int) {});
+    if (times_.IsNoticeDue(Now(), Believe(Now()))) return Report(context_, LockLost(wish_.name, holding_.Abandon()));
     // While the watchdog has the token's file, a rerun waits for it to kill what the command has started.
-    const int error = watchdog_.Start(Describe(argv), holding_.CertainUntil() - watchdog_margin_, holding_.token.descriptor());
-    if (error != 0) {
-      return Report(context_, {error == ENOENT ? 127 : 126, "cannot_run", "cannot run '" + argv[0] + "': " + std::strerror(error),
-                               "check that the program exists and is executable"});
-    }
+    const int error = watchdog_.Start(Describe(), holding_.CertainUntil() - watchdog_margin_, holding_.token.descriptor());
+    if (error != 0) return Report(context_, NotStarted(error));
     const Ticker looks(io, times_.look);
     RunUntil([this] { return Look(); }, io);
+    TakeTerminalFrom(watchdog_.command());
     return Verdict();
   }
 
  private:
-  SpawnOptions Describe(const std::vector<std::string>& argv) const {
+  Failure NotStarted(int error) const {
+    Failure failure = net_real::FailureOfSystem(std::system_error(error, std::generic_category()));
+    if (failure.code != "no_resources")
+      failure = {0, "cannot_run", std::strerror(error), "check that the program exists and is executable"};
+    failure.exit_code = error == ENOENT ? 127 : 126;
+    failure.cause = "cannot run '" + context_.command[0] + "': " + failure.cause;
+    return failure;
+  }
+
+  SpawnOptions Describe() const {
     SpawnOptions spawn;
-    spawn.argv = argv;
+    spawn.argv = context_.command;
     spawn.environment = {{"BRAMAH_LOCK_PATH", wish_.name},
                          {"BRAMAH_LOCK_MODE", wish_.shared ? "shared" : "exclusive"},
                          {"BRAMAH_LOCK_GENERATION", std::to_string(holding_.lock->fence())},
@@ -136,55 +147,50 @@ class Run {
     return spawn;
   }
 
-  // What the command has started, as far as that is still in this process's group. If the command is to end, other groups count
-  // too, such as the one that timeout(1) makes. Only a daemon, which has a session of its own, does not.
-  std::vector<pid_t> Others(bool ending) const {
-    std::vector<pid_t> others = watchdog_.Processes();
-    const auto unit_of = ending ? getsid : getpgid;
-    std::erase_if(others, [&](pid_t process) { return process == watchdog_.command() || unit_of(process) != unit_of(0); });
-    return others;
+  // Processes that a cleanup starts after the signal are not meant by it, so the list for a SIGTERM is made now.
+  void Hear(int number, guard::Listener listener) {
+    const Time now = Now();
+    if (!IsHandedOn(number) || !job_.Hear(now, number, listener)) return;
+    if (number == SIGTERM) outside_group_ = watchdog_.ProcessesOutsideGroup();
+    alarm_.expires_at(net_real::ToTimePoint(now + guard::kSignalSpread));
+    alarm_.async_wait([](std::error_code) {});
   }
 
-  // The others are listed before the first of them can end: those below it are in no list while the kernel hands them on.
-  void Send(int number) {
-    const std::vector<pid_t> others = Others(AsksToEnd(number));
-    const auto send = [this, &others](int each) {
-      watchdog_.SignalCommand(each);
-      for (const pid_t process : others) kill(process, each);
-    };
-    send(number);
-    if (AsksToEnd(number)) send(SIGCONT);  // who is stopped hears nothing else
-  }
-
-  void On(const Arrival& arrival) {
-    if (arrival.number == SIGTSTP) return Pause(arrival);
-    signalled_ = signalled_ || IsFatal(arrival.number);
-    hurried_ = hurried_ || AsksToEnd(arrival.number);
-    if (!ReachedTheGroup(arrival)) return Send(arrival.number);
-    // A command that has left the group, as timeout(1) does, has not heard the key.
-    if (getpgid(watchdog_.command()) != getpgrp()) watchdog_.SignalCommand(arrival.number);
-  }
-
-  // A shell dies of a signal at once, while its workers may still finish their work. REQUIRES: the command has ended.
-  bool AwaitsOthers(Time now) {
-    if (!signalled_ && ExitCodeOfEnd(watchdog_.command_status()) <= 128) return false;
-    const std::vector<pid_t> others = Others(signalled_);
-    ended_at_ = std::min(ended_at_, now);
-    if (!others.empty() && now - ended_at_ >= kAwaitedSilently && !std::exchange(named_, true)) {
-      Warn(context_, "the command has ended, but " + NameOf(others.front()) + " still runs and keeps the lock on " + wish_.name,
-           "wait for it, or kill it");
+  // All are listed before the first of them can end: those below it are in no list while the kernel hands them on. A process
+  // that is stopped hears nothing until it gets SIGCONT.
+  void Deliver(const guard::Delivery& delivery) {
+    const bool skips_group = delivery.skips == guard::Reach::kGroup;
+    if (delivery.signal == SIGTERM) {
+      const std::vector<pid_t> all = watchdog_.Processes();
+      for (const pid_t process : all) {
+        const bool is_meant = !skips_group || std::ranges::count(outside_group_, process) > 0;
+        if (is_meant) kill(process, SIGTERM);
+      }
+      for (const pid_t process : all) kill(process, SIGCONT);
+    } else if (!skips_group || getpgid(watchdog_.command()) != getpgrp()) {
+      watchdog_.SignalCommand(delivery.signal);
+      if (guard::AsksToEnd(delivery.signal)) watchdog_.SignalCommand(SIGCONT);
     }
-    return !others.empty();
+  }
+
+  // Stops or continues what a shell's job control would: the command, and the processes in this process's group.
+  void SignalGroup(int number) {
+    const std::vector<pid_t> all = watchdog_.Processes();
+    watchdog_.SignalCommand(number);
+    for (const pid_t process : all) {
+      if (process != watchdog_.command() && getpgid(process) == getpgrp()) kill(process, number);
+    }
   }
 
   // Nothing keeps the lease while this process is stopped; if that takes too long the watchdog has killed the command before
   // anybody continues it.
   void Pause(const Arrival& arrival) {
-    if (!arrival.from_kernel) Send(SIGTSTP);
+    if (!arrival.from_kernel) SignalGroup(SIGTSTP);
     const Duration left = absl::ToInt64Seconds(holding_.lock->certain_for()) * kSecond;
     if (isatty(STDERR_FILENO) && IsJobOfAShell()) {
       Warn(context_, "the lock on " + wish_.name + " will be lost in " + FormatDuration(left),
            "resume with 'fg' or 'bg' before then");
+      holder_.FlushMessages();
     }
     // An interactive shell has made a group of its own and taken the terminal, which is then given to this process's group.
     const pid_t group = getpgid(watchdog_.command());
@@ -193,7 +199,7 @@ class Run {
     if (took_terminal) GiveTerminalTo(group);
     continued_at_ = Now();
     stopped_at_ = kNever;
-    Send(SIGCONT);
+    SignalGroup(SIGCONT);
   }
 
   // A command may stop itself where a shell would notice: this process, which that shell looks at, has to follow.
@@ -226,77 +232,90 @@ class Run {
          "run bramah itself as that user: 'sudo bramah --endpoints " + EndpointList(context_) + " lock ...'");
   }
 
+  guard::Belief Believe(Time now) const {
+    return {holding_.CertainUntil(), holding_.session->status().late && now - continued_at_ >= kCatchUp};
+  }
+
+  guard::Facts Observe(Time now) {
+    guard::Facts facts = {.belief = Believe(now)};
+    if (facts.belief.lease_end != 0) watchdog_.Feed(facts.belief.lease_end - watchdog_margin_);
+    const bool has_died = watchdog_.HasDied();
+    if (has_died || watchdog_.command_ended()) {
+      facts.command = !has_died && watchdog_.command_status() == 0 ? guard::Facts::kSucceeded : guard::Facts::kFailed;
+      facts.rest = watchdog_.Rest();
+    }
+    facts.watchdog_kills = has_died || watchdog_.is_late();
+    return facts;
+  }
+
   // Whether all is over.
   bool Look() {
+    for (const int number : holder_.TakeSignals()) Hear(number, guard::Listener::kHolder);
+    for (const guard::Listener helper : {guard::Listener::kWitness, guard::Listener::kWatchdog}) {
+      for (const int number : watchdog_.TakeSignals(helper)) Hear(number, helper);
+    }
     const Time now = Now();
-    const Time lease_end = holding_.CertainUntil();
-    if (lease_end != 0) watchdog_.Feed(lease_end - watchdog_margin_);
-    if (watchdog_.HasDied()) return Kill() == 0 || now >= leave_at_;
+    const guard::Facts facts = Observe(now);
+    const guard::Orders orders = job_.Step(now, facts);
+    if (orders.end) return true;
+    for (const guard::Delivery& delivery : orders.deliveries) Deliver(delivery);
+    if (orders.kill) watchdog_.KillProcesses();
+    if (orders.name_awaited || orders.name_survivors) NameRest(orders.name_survivors);
     Survey(now);
-    const bool ended = watchdog_.command_ended();
-    if (ended && guard_.fired()) return Kill() == 0 || now >= leave_at_;
-    if (ended && !AwaitsOthers(now)) return hurried_ || lease_end == 0 || now - began_at_ >= wish_.hold_at_least;
-    if (!ended) FollowIfStopped(now);
-    const bool overdue = holding_.session->status().late && now - continued_at_ >= kCatchUp;
-    const guard::ChildGuard::Action action = guard_.Look(now, {lease_end != 0, lease_end, overdue});
-    if (action == guard::ChildGuard::Action::kTerminate) Send(SIGTERM);
-    if (action == guard::ChildGuard::Action::kKill) Kill();
+    if (facts.command == guard::Facts::kRuns) FollowIfStopped(now);
     return false;
   }
 
-  // Everything that the command has started, wherever it has gone; how many there still were.
-  size_t Kill() {
-    if (IsCommandOutOfReach() && !std::exchange(told_, true)) {
-      const std::string command = NameOf(watchdog_.command());
-      Report(context_, LockLost(wish_.name, command + " is still running and can be stopped only by its user"));
+  void NameRest(bool were_killed) {
+    std::vector<pid_t> rest = watchdog_.Processes();
+    if (rest.empty()) return;
+    std::ranges::stable_partition(rest, [](pid_t process) { return getsid(process) == getsid(0); });
+    const std::string name = NameOf(rest.front());
+    const std::string survives = name + " is still running and " +
+                                 (IsOutOfReach(rest.front()) ? "can be stopped only by its user" : "does not react to SIGKILL");
+    if (!were_killed) {
+      Warn(context_, "the command has ended, but " + name + " still runs and keeps the lock on " + wish_.name,
+           "wait for it, or stop it with Ctrl-C or a SIGTERM to bramah");
+    } else if (job_.lost()) {
+      told_ = true;
+      Report(context_, LockLost(wish_.name, survives));
+    } else {
+      Warn(context_, survives, "end it to release the lock on " + wish_.name);
     }
-    survey_at_ = 0;
-    leave_at_ = std::min(leave_at_, Now() + kLastWords);
-    return watchdog_.KillProcesses();
   }
 
   int Verdict() {
+    if (!job_.lost()) return job_.timed_out() ? Report(context_, HeldTooLong(wish_)) : ExitCodeOfEnd(watchdog_.command_status());
+    std::string why = holding_.Abandon();
+    if (watchdog_.is_late() && continued_at_ != 0) why = "bramah was suspended until its lease ended";
     if (watchdog_.pid() == 0) {
-      // The lock is left as after a SIGKILL of this process.
-      holding_.session->Abandon();
       const std::string cause = "the watchdog of the lock on " + wish_.name + " was killed, and so was the command";
       return Report(context_, {128 + SIGKILL, "watchdog_killed", cause, "treat the protected work as interrupted"});
     }
-    const int status = watchdog_.command_status();
-    const bool killed = watchdog_.is_late() && ExitCodeOfEnd(status) == 128 + SIGKILL;
-    if (!killed && !guard_.fired()) return ExitCodeOfEnd(status);
-    const bool removed = holding_.CertainUntil() == 0 && holding_.session->state() == SessionState::kActive;
-    const std::string why = removed ? "the file was removed" : Problem::FromLine(holding_.session->status().why).cause;
-    holding_.session->Abandon();
     if (told_) return net_real::kExitLockLost;
-    const std::string stopped = "the command was stopped (" + DescribeEnd(status) + ")";
-    return Report(context_, LockLost(wish_.name, stopped + ", because " + (why.empty() ? "no master renewed its lease" : why)));
+    const std::string stopped = "the command was stopped (" + DescribeEnd(watchdog_.command_status()) + ")";
+    return Report(context_, LockLost(wish_.name, stopped + ", because " + why));
   }
 
-  const Context& context_;
+  Holder& holder_;
+  const Context& context_ = holder_.context();
   Holding& holding_;
   const LockWish& wish_;
-  const guard::GuardTimes times_ = guard::GuardTimes::For(absl::ToInt64Nanoseconds(holding_.session->status().lease));
-  const Duration watchdog_margin_ = times_.margin / 2;  // the guard comes first if it can
+  const guard::GuardTimes times_ = holding_.Times();
+  const Duration watchdog_margin_ = times_.margin / 2;  // the job's own SIGKILL comes first if it can
   Watchdog watchdog_;
-  guard::ChildGuard guard_{times_};
-  const Time began_at_ = Now();
+  guard::Job job_{Now(), wish_.rules, times_};
+  net_real::BootTimer alarm_{*holder_.io()};
+  std::vector<pid_t> outside_group_;  // at the latest SIGTERM
   Time survey_at_ = 0;
-  Time leave_at_ = kNever;
   Time stopped_at_ = kNever;  // the command alone
   Time continued_at_ = 0;     // this process
-  Time ended_at_ = kNever;    // the command, after a signal
-  bool signalled_ = false;    // a signal has arrived that may end the command
-  bool hurried_ = false;      // a signal has ended the minimum hold
-  bool named_ = false;        // a process that the command has left running
   bool warned_ = false;       // that somebody is out of reach
   bool told_ = false;         // that the lock is lost
 };
 
 }  // namespace
 
-int RunUnderLock(const Context& context, Holding& holding, const LockWish& wish, const std::vector<std::string>& argv) {
-  return Run(context, holding, wish)(argv);
-}
+int RunUnderLock(Holder& holder, Holding& holding, const LockWish& wish) { return Run(holder, holding, wish)(); }
 
 }  // namespace bramah::cli

@@ -2,17 +2,14 @@
 #ifndef BRAMAH_CLI_LOCK_RUN_UNDER_LOCK_H_
 #define BRAMAH_CLI_LOCK_RUN_UNDER_LOCK_H_
 
-#include <string>
-#include <vector>
-
 #include "cli/lock/hold.h"
 
 namespace bramah::cli {
 
-// Runs `argv` with the BRAMAH_* variables and hands on the signals that processes send to this one. Stops it, with all that it
-// has started, when the lock becomes uncertain (exit 76); otherwise returns its code. When it is stopped at the terminal, this
-// process stops too, and both go on together if the lock is still held by then.
-int RunUnderLock(const Context& context, Holding& holding, const LockWish& wish, const std::vector<std::string>& argv);
+// Runs the command of the holder's context with the BRAMAH_* variables, and carries out the orders of guard::Job until that is
+// over. Returns 76 if the lock became uncertain, 124 if the hold was too long, and otherwise the command's code. When the command
+// is stopped at the terminal, this process stops too, and both go on together if the lock is still held by then.
+int RunUnderLock(Holder& holder, Holding& holding, const LockWish& wish);
 
 }  // namespace bramah::cli
 

@@ -1,20 +1,24 @@
 // bramah elect PATH --value V: the winner of an exclusive lock writes its value into the file; the others show who won.
+#include <unistd.h>
+
 #include <csignal>
-#include <cstdio>
+#include <cstring>
 #include <memory>
 #include <string>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "asio/post.hpp"
 #include "cli/client/library.h"
 #include "cli/client/lock_out.h"
 #include "cli/lock/hold.h"
 #include "cli/lock/run_under_lock.h"
 #include "cli/lock/verbs.h"
+#include "cli/process/background_writer.h"
 #include "cli/process/loop.h"
 #include "core/api/path.h"
 #include "core/api/principal.h"
-#include "core/base/problem.h"
+#include "net_real/base/clock.h"
 #include "nlohmann/json.hpp"
 #include "ui/terminal/context.h"
 #include "ui/terminal/json_text.h"
@@ -25,38 +29,52 @@ namespace {
 
 using nlohmann::ordered_json;
 
-void Tell(const Context& context, const char* event, const std::string& value, uint64_t generation) {
-  if (context.json) {
-    const ordered_json line = {{"event", event}, {"value", value}, {"generation", generation}};
-    std::printf("%s\n", JsonText(line).c_str());
-  } else if (generation != 0) {
-    std::printf("%s %s generation %llu\n", event, OneLine(value).c_str(), static_cast<unsigned long long>(generation));
-  } else {
-    std::printf("%s %s\n", event, OneLine(value).c_str());
-  }
-  std::fflush(stdout);
+std::string EventLine(const Context& context, const char* event, const std::string& value, uint64_t generation) {
+  if (context.json) return JsonText(ordered_json{{"event", event}, {"value", value}, {"generation", generation}});
+  return absl::StrCat(event, " ", OneLine(value), generation == 0 ? "" : absl::StrCat(" generation ", generation));
 }
 
-// The winner's part. The value is written only while the lock is held.
-int Serve(const Context& context, Holding& holding, const LockWish& wish, const std::string& value) {
-  int signal = 0;
-  std::optional<absl::Status> written;
-  {  // Whoever is ended here has a session to end first, or nobody else is elected for a while.
-    const auto io = std::make_shared<asio::io_context>();
-    const Signals signals(*io, {SIGINT, SIGTERM, SIGHUP}, [&signal](int number) { signal = number; });
-    written = Await(holding.lock->WriteAsync(value), io, [&signal] { return signal != 0; });
-  }
-  if (signal != 0) return 128 + signal;
+// Stays the primary without a command. Whoever watches this process gets the notice that a job would get.
+int Reign(Holder& holder, Holding& holding, const LockWish& wish) {
+  const guard::GuardTimes times = holding.Times();
+  const Time began = net_real::Now();
+  bool is_lost = false;
+  const auto is_over = [&] {
+    const Time now = net_real::Now();
+    is_lost = times.IsNoticeDue(now, {holding.CertainUntil(), holding.session->status().late});
+    return is_lost || holder.signal() != 0 || now - began >= wish.rules.hold_at_most;
+  };
+  RunUntil(is_over, *holder.io());
+  if (is_lost) return Report(holder.context(), LockLost(wish.name, holding.Abandon()));
+  const int signal = holder.signal();
+  if (signal == 0) return Report(holder.context(), HeldTooLong(wish));
+  return signal == SIGINT || signal == SIGTERM || signal == SIGHUP ? net_real::kExitOk : 128 + signal;
+}
+
+int Stand(Holder& holder, const LockWish& wish, const std::string& value, BackgroundWriter& output) {
+  const Context& context = holder.context();
+  std::string shown;  // the primary, whenever it changes
+  bool waits = true;
+  const auto show = [&](const std::string& primary) {
+    if (!waits || primary.empty() || primary == shown) return;
+    shown = primary;
+    output.Print(EventLine(context, "primary", shown, 0));
+  };
+  const auto watch = [&](Session& session) {
+    return session.Follow(FormatGlobalName(wish.target.cell, wish.target.path), [io = holder.io(), show](const auto& file) {
+      if (file.ok()) asio::post(*io, [show, primary = file->contents] { show(primary); });
+    });
+  };
+  std::unique_ptr<Holding> holding;
+  if (auto interruption = GetLock(holder, wish, &holding, watch)) return interruption->Tell(context);
+  waits = false;
+  // The value is written only while the lock is held.
+  const std::optional<absl::Status> written = holder.Await(holding->lock->WriteAsync(value));
+  if (holder.signal() != 0) return 128 + holder.signal();
   if (!written->ok()) return Finish(context, *written);
-  const auto announce = [&] { Tell(context, "elected", value, holding.lock->fence()); };
-  if (!context.command.empty()) {
-    announce();
-    return RunUnderLock(context, holding, wish, context.command);
-  }
-  if (AwaitSignal(announce, [&holding] { return !holding.lock->held(); }) != 0) return net_real::kExitOk;
-  const SessionStatus session = holding.session->status();
-  const bool active = session.state == SessionState::kActive;
-  return Report(context, LockLost(wish.name, active ? "its node was deleted" : Problem::FromLine(session.why).cause));
+  output.Print(EventLine(context, "elected", value, holding->lock->fence()));
+  output.Flush();
+  return context.command.empty() ? Reign(holder, *holding, wish) : RunUnderLock(holder, *holding, wish);
 }
 
 std::optional<Failure> CheckAclFile(const Context& context, const GlobalName& file, const std::string& value, bool force) {
@@ -73,20 +91,13 @@ int RunElect(const Context& context, LockWish wish, const std::string& value, bo
     return Report(context, {net_real::kExitBadData, "too_large", "the value is larger than 256 KiB", "store a reference to it"});
   }
   if (auto failure = CheckAclFile(context, wish.target, value, force)) return Report(context, *failure);
-  std::string shown;  // the primary, whenever it changes
-  const auto show = [&](const std::string& primary) {
-    if (primary.empty() || primary == shown) return;
-    shown = primary;
-    Tell(context, "primary", shown, 0);
-  };
-  const auto watch = [&](Session& session, const std::shared_ptr<asio::io_context>& io) {
-    return session.Follow(FormatGlobalName(wish.target.cell, wish.target.path), [io, show](const absl::StatusOr<File>& file) {
-      if (file.ok()) asio::post(*io, [show, primary = file->contents] { show(primary); });
-    });
-  };
-  std::unique_ptr<Holding> holding;
-  if (auto interruption = GetLock(context, wish, &holding, watch)) return interruption->Tell(context);
-  return Serve(context, *holding, wish, value);
+  wish.rules.stops_rest = true;
+  Holder holder(context);
+  BackgroundWriter output(STDOUT_FILENO);
+  const int code = Stand(holder, wish, value, output);
+  if (code != net_real::kExitOk || output.error() == 0) return code;
+  const std::string cause = absl::StrCat("cannot write standard output: ", std::strerror(output.error()));
+  return Report(holder.context(), {net_real::kExitIo, "io", cause, "check the output file or pipe"});
 }
 
 }  // namespace
@@ -103,10 +114,10 @@ void AddElectVerb(CLI::App& app, Context& context) {
   AddLockOptions(*verb, 0, wish);
   AddTokenOption(*verb, &wish->token);
   verb->footer(
-      "The winner prints 'elected V generation N' and holds the lock until CMD exits, or without CMD until it receives\n"
-      "a signal. The other candidates print 'primary V' whenever the primary changes, and wait indefinitely unless\n"
-      "--timeout is given.\n"
-      "Exit 76: the lock may have been lost, so this process is no longer the primary.");
+      "The winner prints 'elected V generation N'. It runs CMD as `lock` does, but stops all that CMD leaves running. Without\n"
+      "CMD, it holds the lock until it receives a signal. The other candidates print 'primary V' whenever the primary changes,\n"
+      "and wait indefinitely unless --timeout is given. `bramah primary` prints the current primary.\n"
+      "Exit 76: the lock may be lost in 3 s or sooner, so this process is no longer the primary.");
   verb->callback([wish, value, force, &context] {
     context.run = [wish, value, force, &context] { return EndAsAsked(RunElect(context, *wish, *value, *force)); };
   });

@@ -13,11 +13,11 @@ namespace bramah::cli {
 namespace {
 
 // Whether another client has the lock, as opposed to a mistake or an outage.
-bool IsBusy(const Failure& failure, const LockWish& wish, Holding& holding) {
+bool IsBusy(Holder& holder, const Failure& failure, const LockWish& wish, const std::unique_ptr<Holding>& holding) {
   if (failure.code != "lock_timeout") return failure.code == "lock_conflict" || failure.code == "lock_delayed";
   // The cell may have stopped during the wait.
-  const absl::Status asked = holding.session->GetStat(FormatGlobalName(wish.target.cell, wish.target.path)).status();
-  return asked.ok() || absl::IsNotFound(asked) || absl::IsPermissionDenied(asked);
+  const auto stat = holder.Await(holding->session->GetStatAsync(FormatGlobalName(wish.target.cell, wish.target.path)));
+  return stat.has_value() && (stat->ok() || absl::IsNotFound(stat->status()) || absl::IsPermissionDenied(stat->status()));
 }
 
 int RunLock(const Context& context, LockWish wish, std::optional<int> conflict_code) {
@@ -25,16 +25,19 @@ int RunLock(const Context& context, LockWish wish, std::optional<int> conflict_c
   if (context.command.empty()) return Report(context, UsageFailure("no command", "write 'bramah lock PATH -- CMD ARGS...'"));
   if (conflict_code.has_value() && !wish.try_only && !context.timeout_given)
     return Report(context, UsageFailure("--conflict-exit-code has no effect on a lock that waits", "add --try or --timeout"));
+  if (wish.rules.hold_at_least > wish.rules.hold_at_most)
+    return Report(context, UsageFailure("--hold-at-least is longer than --hold-at-most", "shorten it, or omit one of them"));
+  Holder holder(context);
   std::unique_ptr<Holding> holding;
-  if (auto interruption = GetLock(context, wish, &holding)) {
+  if (auto interruption = GetLock(holder, wish, &holding)) {
     std::optional<Failure>& failure = interruption->failure;
-    if (conflict_code.has_value() && failure.has_value() && IsBusy(*failure, wish, *holding)) {
+    if (conflict_code.has_value() && failure.has_value() && IsBusy(holder, *failure, wish, holding)) {
       if (*conflict_code == net_real::kExitOk) return net_real::kExitOk;  // cron mails whatever a job prints
       failure->exit_code = *conflict_code;
     }
-    return interruption->Tell(context);
+    return interruption->Tell(holder.context());
   }
-  return RunUnderLock(context, *holding, wish, context.command);
+  return RunUnderLock(holder, *holding, wish);
 }
 
 }  // namespace
@@ -54,23 +57,24 @@ void AddLockVerb(CLI::App& app, Context& context) {
                    "With --try or --timeout: exit code instead of 75 if others hold the lock; 0 prints nothing")
       ->check(CLI::Range(0, 255))
       ->type_name("N");
-  AddDuration(*verb, "--hold-at-least", &wish->hold_at_least, "Keep the lock for so long even if the command ends sooner",
+  AddDuration(*verb, "--hold-at-least", &wish->rules.hold_at_least, "Keep the lock for so long even if the command ends sooner",
               /*may_be_zero=*/true)
       ->default_str("");
   AddLockOptions(*verb, 15 * kSecond, wish);
   AddTokenOption(*verb, &wish->token);
   verb->footer(
       "Waits indefinitely for the lock, even if the cell is unreachable, unless --timeout is given.\n\n"
-      "If the lock may be lost, the command receives SIGTERM, and SIGKILL 3 s later, so that it and its descendants exit\n"
-      "before another client can acquire the lock. The exit code is then 76. The same applies to a command that is\n"
-      "suspended (Ctrl-Z) for longer than the session lease (12 s by default). A command that runs as another user (sudo)\n"
-      "cannot be signalled: use 'sudo bramah lock ...' instead. If the file is removed, SIGKILL is sent at once.\n\n"
-      "The command outlasts a pause or outage of 40 % of the lease. With a --lease below 12s, a killed holder is replaced\n"
+      "The job is the command and all its descendants. The lock is released when the job is gone. To stop the job, bramah\n"
+      "sends SIGTERM to each process, and later SIGKILL.\n\n"
+      "If the command exits with 0, bramah waits for the rest of the job, except daemons. If the command fails, the rest is\n"
+      "stopped. A SIGTERM to bramah reaches each process once, and other signals reach the command. After SIGTERM or Ctrl-C,\n"
+      "bramah waits for the whole job; a second one stops what the command has left.\n\n"
+      "If the lock may be lost, the job is stopped within 3 s, before another client can acquire the lock. The exit code is\n"
+      "then 76. The job is killed at once if the file is removed, if bramah is killed, or if bramah is suspended (Ctrl-Z) for\n"
+      "the session lease (12 s by default). A process of another user (sudo) cannot be stopped: use 'sudo bramah lock ...'.\n"
+      "--lock-delay allows time for requests in flight; the protected resource should check BRAMAH_SEQUENCER.\n\n"
+      "The job outlasts a pause or outage of 40 % of the lease. With a --lease below 12s, a killed holder is replaced\n"
       "sooner and the 3 s shrink in proportion. The --lock-delay still follows the lease.\n\n"
-      "Signals are passed on. After one that can end a process, the lock is kept until the command's descendants have\n"
-      "exited too, except daemons (setsid).\n\n"
-      "If bramah itself is killed, so are the command and all its descendants. --lock-delay allows time for requests\n"
-      "in flight; the protected resource should check BRAMAH_SEQUENCER.\n\n"
       "With --token FILE, rerunning a killed command frees its lock after only the --lock-delay. Without it, the session\n"
       "must expire first. Exit 75: a process that uses this token file is still running.\n\n"
       "With --permits N, the lock is a counting semaphore; BRAMAH_LOCK_PERMIT (0 to N-1) distinguishes the holders.\n"

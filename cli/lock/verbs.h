@@ -1,4 +1,4 @@
-// `lock`, `locks`, `elect`, `check` and `session`: locks and the sessions that hold them.
+// `lock`, `locks`, `elect`, `primary`, `check` and `session`: locks and the sessions that hold them.
 #ifndef BRAMAH_CLI_LOCK_VERBS_H_
 #define BRAMAH_CLI_LOCK_VERBS_H_
 
@@ -10,6 +10,7 @@ namespace bramah::cli {
 void AddLockVerb(CLI::App& app, Context& context);
 void AddLocksVerbs(CLI::App& app, Context& context);
 void AddElectVerb(CLI::App& app, Context& context);
+void AddPrimaryVerb(CLI::App& app, Context& context);
 void AddCheckVerb(CLI::App& app, Context& context);
 void AddSessionVerb(CLI::App& app, Context& context);
 

@@ -12,15 +12,19 @@
 #include <array>
 #include <atomic>
 #include <cerrno>
+#include <cstdint>
 #include <ctime>
 #include <new>
 
+#include "absl/cleanup/cleanup.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "cli/process/descendants.h"
 #include "net_real/base/clock.h"
 
 namespace bramah::cli {
 
-// Neither process can block the other by sharing this, as it could with a full pipe.
+// No process can block another by sharing this, as it could with a full pipe.
 struct WatchdogState {
   static constexpr int kRunning = -1;
 
@@ -28,7 +32,13 @@ struct WatchdogState {
   std::atomic<bool> late = false;
   std::atomic<int> start_error = 0;  // The errno with which the command has failed to start.
   std::atomic<pid_t> command = 0;
+  std::atomic<pid_t> witness = 0;      // 0 once it is reaped.
   std::atomic<int> status = kRunning;  // The wait status of the command, if it has ended or is stopped.
+  std::atomic<bool> empty = false;     // No process of the job is left.
+  std::atomic<bool> kills = false;     // The holder wants the job killed.
+  // The signals that each helper has got and the holder has not taken. Bit 0 is signal 1.
+  std::atomic<uint64_t> signals_of_witness = 0;
+  std::atomic<uint64_t> signals_of_watchdog = 0;
 };
 
 namespace {
@@ -36,6 +46,9 @@ namespace {
 // One long sleep would not count the time for which the machine is suspended.
 constexpr timespec kWatchdogPeriod = {.tv_sec = 0, .tv_nsec = 50 * kMillisecond};
 constexpr int kStartLookMilliseconds = 10;
+constexpr char kWatchdogName[] = "lock-watchdog";
+
+uint64_t BitOfSignal(int number) { return uint64_t{1} << (number - 1); }
 
 bool IsStop(int status) { return status != WatchdogState::kRunning && WIFSTOPPED(status); }
 
@@ -45,70 +58,107 @@ sigset_t AllSignals() {
   return all;
 }
 
-// Waits for a signal, at most for one period. A command that signals its parent means the holder.
-void PassOnSignal(pid_t holder) {
+void EndHelper(pid_t helper) {
+  if (helper <= 0) return;
+  kill(helper, SIGKILL);
+  waitpid(helper, nullptr, 0);
+}
+
+// The witness has the command's parent and shows its arguments, so a sender who selects the command by these reaches it too.
+[[noreturn]] void BecomeWitness(WatchdogState& state, const SpawnOptions& spawn, pid_t watchdog) {
+  Rename("lock-witness", absl::StrJoin(spawn.argv, " "));
+  prctl(PR_SET_PDEATHSIG, SIGKILL);
+  CloseFiles(0);
+  const sigset_t all = AllSignals();
+  while (getppid() == watchdog) {
+    const int number = sigwaitinfo(&all, nullptr);
+    if (number > 0) state.signals_of_witness |= BitOfSignal(number);
+  }
+  _exit(0);
+}
+
+// Waits for a signal, at most for one period. Returns true if a process has sent one that concerns the holder.
+bool NoteSignal(WatchdogState& state) {
   const sigset_t all = AllSignals();
   siginfo_t info{};
   const int number = sigtimedwait(&all, &info, &kWatchdogPeriod);
-  const bool is_from_process = number > 0 && info.si_code <= 0;
-  if (is_from_process && number != SIGCHLD && number != SIGCONT && getppid() == holder) kill(holder, number);
+  if (number <= 0 || info.si_code > 0 || number == SIGCHLD || number == SIGCONT) return false;
+  state.signals_of_watchdog |= BitOfSignal(number);
+  return true;
 }
 
-// Reaps the watchdog's children, and returns true if the state of the command has changed.
+// Reaps the watchdog's children, and returns true if any has changed its state.
 bool ReapChildren(WatchdogState& state) {
   bool changed = false;
+  bool is_childless = false;
   for (;;) {
     int status = 0;
     const pid_t child = waitpid(-1, &status, WNOHANG | WUNTRACED | WCONTINUED);
-    if (child <= 0) return changed;
-    if (child != state.command) continue;
-    state.status = WIFCONTINUED(status) ? WatchdogState::kRunning : status;
+    is_childless = child < 0 && errno == ECHILD;
+    if (child <= 0) break;
+    if (child == state.command) state.status = WIFCONTINUED(status) ? WatchdogState::kRunning : status;
+    if (child == state.witness && WIFSTOPPED(status)) kill(child, SIGCONT);
+    if (child == state.witness && !WIFSTOPPED(status) && !WIFCONTINUED(status)) state.witness = 0;
     changed = true;
   }
+  // An ending process hands its children to the watchdog, and stays in this list itself until it is reaped.
+  if (changed && (is_childless || Children(getpid()) == std::vector{state.witness.load()})) state.empty = true;
+  return changed;
 }
 
 // Runs until the holder has died and the command's processes are gone, unless the holder kills it earlier.
 [[noreturn]] void Watch(WatchdogState& state, pid_t holder) {
-  for (;;) {
+  for (bool signalled = false;; signalled = NoteSignal(state)) {
     const bool changed = ReapChildren(state);
     const bool holder_lives = getppid() == holder;
-    if (changed && holder_lives) kill(holder, SIGCHLD);
-    if (net_real::Now() >= state.deadline) state.late = true;
-    const size_t killed = state.late || !holder_lives ? KillDescendants(getpid(), 0) : 0;
+    if ((changed || signalled) && holder_lives) kill(holder, SIGCHLD);
+    if (net_real::Now() >= state.deadline && !state.empty) state.late = true;
+    const size_t killed = state.late || state.kills || !holder_lives ? KillDescendants(getpid(), state.witness) : 0;
     if (!holder_lives && killed == 0) _exit(0);
-    PassOnSignal(holder);
   }
 }
 
-// Nothing stays open for the sake of the watchdog: no pipe of the shell, and no connection to the cell.
-void CloseFilesExcept(int kept_file) {
-  if (kept_file > 0) close_range(0, static_cast<unsigned>(kept_file - 1), 0);
-  close_range(static_cast<unsigned>(kept_file + 1), ~0U, 0);
-}
-
-// All signals are blocked here, so only SIGKILL ends the watchdog before its time.
+// All signals are blocked here, so only SIGKILL ends the watchdog or the witness before its time.
 [[noreturn]] void BecomeWatchdog(WatchdogState& state, const SpawnOptions& spawn, pid_t holder, int kept_file) {
-  prctl(PR_SET_NAME, "lock-watchdog");  // A signal to all processes named bramah must not reach this one too.
-  prctl(PR_SET_PDEATHSIG, SIGCHLD);     // This only ends the wait for a signal.
+  Rename(kWatchdogName);
+  prctl(PR_SET_PDEATHSIG, SIGCHLD);  // This only ends the wait for a signal.
   AdoptOrphans();
+  const pid_t watchdog = getpid();
+  const pid_t witness = fork();
+  if (witness == 0) BecomeWitness(state, spawn, watchdog);
+  state.witness = std::max(witness, 0);
   Process command;
-  const int error = command.Start(spawn);
+  const int error = witness < 0 ? errno : command.Start(spawn);
+  state.signals_of_witness = 0;  // They may have come before the command was there.
   state.command = command.pid();
   state.start_error = error;
   if (error != 0) _exit(0);
   setsid();
-  CloseFilesExcept(kept_file);
+  // Nothing stays open for the sake of the watchdog: no pipe of the shell, and no connection to the cell.
+  CloseFiles(0, kept_file);
   Watch(state, holder);
+}
+
+void EraseTree(pid_t root, std::vector<pid_t>& processes) {
+  std::erase(processes, root);
+  for (const pid_t below : Descendants(root, 0)) std::erase(processes, below);
 }
 
 }  // namespace
 
+std::optional<net_real::Failure> CheckSupervision() {
+  if (CanFindDescendants() && AdoptOrphans()) return std::nullopt;
+  return net_real::Failure{net_real::kExitConfig, "cannot_supervise",
+                           "this system does not tell which processes a command starts",
+                           "mount /proc for this PID namespace, and use Linux 3.17 or later with CONFIG_PROC_CHILDREN"};
+}
+
 Watchdog::~Watchdog() {
-  if (pid_ > 0) {
-    kill(pid_, SIGKILL);
-    waitpid(pid_, nullptr, 0);
-  }
-  if (state_ != nullptr) munmap(state_, sizeof(WatchdogState));
+  EndHelper(pid_);
+  if (lifeline_ >= 0) close(lifeline_);
+  if (state_ == nullptr) return;
+  EndHelper(state_->witness);  // It is this process's child by now.
+  munmap(state_, sizeof(WatchdogState));
 }
 
 int Watchdog::Start(const SpawnOptions& command, Time deadline, int kept_file) {
@@ -116,15 +166,20 @@ int Watchdog::Start(const SpawnOptions& command, Time deadline, int kept_file) {
   if (memory == MAP_FAILED) return errno;
   state_ = new (memory) WatchdogState;
   state_->deadline = deadline;
-  inherited_ = Descendants(getpid(), 0);
+  const pid_t holder = getpid();
+  inherited_ = Descendants(holder, 0);
   AdoptOrphans();  // The command's processes come here if the watchdog is killed.
 
+  std::array<int, 2> lifeline{};
+  if (pipe2(lifeline.data(), O_CLOEXEC) != 0) return errno;
+  lifeline_ = lifeline[0];
+  const absl::Cleanup closer = [&lifeline] { close(lifeline[1]); };
+  fcntl(lifeline[1], F_SETFD, 0);
   std::array<int, 2> started{};  // The watchdog closes this pipe when it has started the command, or has failed to.
   if (pipe2(started.data(), O_CLOEXEC) != 0) return errno;
   const sigset_t all = AllSignals();
   sigset_t before;
   pthread_sigmask(SIG_SETMASK, &all, &before);
-  const pid_t holder = getpid();
   const pid_t child = fork();
   if (child == 0) BecomeWatchdog(*state_, command, holder, kept_file);
   const int fork_error = errno;
@@ -145,6 +200,7 @@ bool Watchdog::HasDied() {
     int status = 0;
     const pid_t child = waitpid(-1, &status, WNOHANG | WUNTRACED);
     if (child <= 0) return pid_ == 0;
+    if (child == state_->witness && !WIFSTOPPED(status)) state_->witness = 0;
     if (child != pid_) continue;
     if (WIFSTOPPED(status)) {
       kill(pid_, SIGCONT);
@@ -155,6 +211,16 @@ bool Watchdog::HasDied() {
 }
 
 bool Watchdog::is_late() const { return state_->late; }
+
+std::vector<int> Watchdog::TakeSignals(guard::Listener listener) {
+  const uint64_t bits =
+      (listener == guard::Listener::kWitness ? state_->signals_of_witness : state_->signals_of_watchdog).exchange(0);
+  std::vector<int> numbers;
+  for (int number = 1; number < NSIG; ++number) {
+    if ((bits & BitOfSignal(number)) != 0) numbers.push_back(number);
+  }
+  return numbers;
+}
 
 pid_t Watchdog::command() const { return state_->command; }
 
@@ -177,19 +243,41 @@ void Watchdog::SignalCommand(int number) {
 }
 
 std::vector<pid_t> Watchdog::Processes() const {
-  if (pid_ > 0) return Descendants(pid_, 0);
+  if (pid_ > 0) return Descendants(pid_, state_->witness);
   std::vector<pid_t> processes = Descendants(getpid(), 0);
-  for (const pid_t stranger : inherited_) {
-    std::erase(processes, stranger);
-    for (const pid_t below : Descendants(stranger, 0)) std::erase(processes, below);
-  }
+  for (const pid_t stranger : inherited_) EraseTree(stranger, processes);
   return processes;
 }
 
-size_t Watchdog::KillProcesses() {
+std::vector<pid_t> Watchdog::ProcessesOutsideGroup() const {
+  const std::vector<pid_t> all = Processes();
+  std::vector<pid_t> outside = all;
+  for (const pid_t process : all) {
+    if (getpgid(process) != getpgrp()) continue;
+    std::erase(outside, process);
+    for (const pid_t child : Children(process)) {
+      if (NameOf(child).ends_with(absl::StrCat("(", kWatchdogName, ")"))) EraseTree(child, outside);
+    }
+  }
+  return outside;
+}
+
+// A listing may miss the children of a process that is ending, so it never proves that the job is gone.
+guard::Facts::Rest Watchdog::Rest() const {
+  if (pid_ == 0) return Processes().empty() ? guard::Facts::kNothing : guard::Facts::kWork;
+  if (state_->empty) return guard::Facts::kNothing;
+  pollfd closed = {.fd = lifeline_, .events = 0, .revents = 0};
+  if (poll(&closed, 1, 0) <= 0) return guard::Facts::kWork;
+  const std::vector<pid_t> rest = Processes();
+  const auto is_daemon = [](pid_t process) { return getsid(process) != getsid(0) && getsid(process) >= 0; };
+  return !rest.empty() && std::ranges::all_of(rest, is_daemon) ? guard::Facts::kOnlyDaemons : guard::Facts::kWork;
+}
+
+void Watchdog::KillProcesses() {
+  state_->kills = true;
   const std::vector<pid_t> processes = Processes();
   SignalCommand(SIGKILL);
-  return static_cast<size_t>(std::ranges::count_if(processes, [](pid_t process) { return kill(process, SIGKILL) == 0; }));
+  for (const pid_t process : processes) kill(process, SIGKILL);
 }
 
 }  // namespace bramah::cli

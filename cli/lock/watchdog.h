@@ -3,23 +3,31 @@
 // The watchdog is the command's parent and adopts its orphans, so its descendants are exactly what the command has started. It
 // kills them all if the holder dies, or lets a deadline pass because it is stopped or gets no processor. It has a session of its
 // own, where no key and no `kill %1` reaches it. The command stays in the holder's group; see cli/process/process.h.
+//
+// Its other child, the witness, stays in that group too, and only notes signals. From the signals of all three processes, the
+// holder can tell whether a sender meant the holder alone, its group, or every process.
 #ifndef BRAMAH_CLI_LOCK_WATCHDOG_H_
 #define BRAMAH_CLI_LOCK_WATCHDOG_H_
 
 #include <sys/types.h>
 
-#include <cstddef>
+#include <optional>
 #include <vector>
 
 #include "cli/process/process.h"
 #include "core/base/time.h"
+#include "net_real/base/failure.h"
+#include "services/guard/job.h"
 
 namespace bramah::cli {
 
 struct WatchdogState;
 
-// The holder's side of the watchdog. The holder gets SIGCHLD when the command has ended or stopped, and every signal that
-// another process sends to the watchdog.
+// Returns why no watchdog could keep track of a job here, if so.
+std::optional<net_real::Failure> CheckSupervision();
+
+// The holder's side of the watchdog. The holder gets SIGCHLD when the command has ended or stopped, when the job is gone, and
+// when another process has signalled the watchdog.
 class Watchdog {
  public:
   Watchdog() = default;
@@ -37,8 +45,10 @@ class Watchdog {
   void Feed(Time deadline);
   // Reaps the holder's children, and continues the watchdog if it was stopped. Returns true if it has been killed.
   bool HasDied();
-  // Whether a deadline has passed, so that it kills the command's processes.
+  // Whether the job was alive when a deadline passed, so that the watchdog kills it.
   bool is_late() const;
+  // Returns the signals that the witness or the watchdog has got since the last call.
+  std::vector<int> TakeSignals(guard::Listener listener);
   pid_t pid() const { return pid_; }
 
   pid_t command() const;
@@ -51,12 +61,17 @@ class Watchdog {
 
   // Returns the command and all that it has started, as Descendants does, even after the watchdog has died.
   std::vector<pid_t> Processes() const;
-  // Sends SIGKILL to all of those, and returns how many could be signalled.
-  size_t KillProcesses();
+  // Returns those that a signal to the holder's group does not reach, either directly or through another holder in that group.
+  std::vector<pid_t> ProcessesOutsideGroup() const;
+  // Returns what is left of the job. REQUIRES: the command has ended, or the watchdog has died.
+  guard::Facts::Rest Rest() const;
+  // Sends SIGKILL to all processes, and has the watchdog go on with that.
+  void KillProcesses();
 
  private:
   pid_t pid_ = 0;                   // The watchdog's process, or 0 once that is gone.
-  WatchdogState* state_ = nullptr;  // Memory that both processes share.
+  int lifeline_ = -1;               // The end of a pipe whose other end the command inherits.
+  WatchdogState* state_ = nullptr;  // Memory that all three processes share.
   std::vector<pid_t> inherited_;    // The holder's descendants before the start, such as the logger of a script.
 };
 

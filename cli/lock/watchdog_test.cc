@@ -6,6 +6,7 @@
 
 #include <cerrno>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "cli/process/descendants.h"
@@ -29,7 +30,8 @@ class WatchdogTest : public testing::Test {
   bool KillsAll() {
     return WaitFor([this] {
       watchdog_.HasDied();
-      return watchdog_.KillProcesses() == 0;
+      watchdog_.KillProcesses();
+      return watchdog_.Rest() == guard::Facts::kNothing;
     });
   }
 
@@ -65,6 +67,24 @@ TEST_F(WatchdogTest, HasASessionAndANameOfItsOwnWhileTheCommandStaysInTheHolders
   EXPECT_TRUE(NameOf(watchdog_.pid()).ends_with("(lock-watchdog)")) << NameOf(watchdog_.pid());
   EXPECT_EQ(getpgid(watchdog_.command()), getpgrp());
   EXPECT_TRUE(KillsAll());
+}
+
+TEST_F(WatchdogTest, ADaemonHasASessionOfItsOwnAndHasClosedItsDescriptors) {
+  const std::string closes = "for fd in /proc/$$/fd/*; do eval \"exec ${fd##*/}>&-\"; done; ";
+  for (const auto& [wrapper, prelude, rest] : {std::tuple("setsid -f", closes, guard::Facts::kOnlyDaemons),
+                                               std::tuple("setsid -f", std::string(), guard::Facts::kWork),
+                                               std::tuple("", closes, guard::Facts::kWork)}) {
+    Watchdog watchdog;
+    const std::string script = std::string(wrapper) + " bash -c \"$0\" &";
+    ASSERT_EQ(watchdog.Start({{"sh", "-c", script, prelude + "exec sleep 600"}, {}}, InAnHour()), 0);
+    ASSERT_TRUE(WaitFor([&watchdog] {
+      const std::vector<pid_t> all = watchdog.Processes();
+      return watchdog.command_ended() && all.size() == 1 && NameOf(all[0]).ends_with("(sleep)");
+    }));
+    EXPECT_EQ(watchdog.Rest(), rest) << script << prelude;
+    watchdog.KillProcesses();
+    EXPECT_TRUE(WaitFor([&watchdog] { return watchdog.Rest() == guard::Facts::kNothing; }));
+  }
 }
 
 TEST_F(WatchdogTest, IsContinuedAfterItWasStopped) {

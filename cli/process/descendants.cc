@@ -2,6 +2,7 @@
 
 #include <signal.h>
 #include <sys/prctl.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
@@ -23,11 +24,24 @@ void AddChildren(pid_t parent, std::vector<pid_t>& found) {
 
 }  // namespace
 
-void AdoptOrphans() { prctl(PR_SET_CHILD_SUBREAPER, 1); }
+bool AdoptOrphans() { return prctl(PR_SET_CHILD_SUBREAPER, 1) == 0; }
+
+// The /proc of another PID namespace numbers the processes differently.
+bool CanFindDescendants() {
+  const std::string self = std::to_string(getpid());
+  std::error_code error;
+  return std::filesystem::read_symlink("/proc/self", error) == self &&
+         std::filesystem::exists("/proc/self/task/" + self + "/children", error);
+}
+
+std::vector<pid_t> Children(pid_t parent) {
+  std::vector<pid_t> found;
+  AddChildren(parent, found);
+  return found;
+}
 
 std::vector<pid_t> Descendants(pid_t root, pid_t except) {
-  std::vector<pid_t> found;
-  AddChildren(root, found);
+  std::vector<pid_t> found = Children(root);
   std::erase(found, except);
   for (size_t i = 0; i < found.size(); ++i) AddChildren(found[i], found);
   return found;

@@ -6,12 +6,17 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <bitset>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
+#include <span>
+#include <system_error>
 
 #include "ui/terminal/interrupt.h"
+#include "ui/terminal/text.h"
 
 namespace bramah::cli {
 namespace {
@@ -28,6 +33,12 @@ const Given given = [] {
   for (int number = 1; number < NSIG; ++number) now.ignored[static_cast<size_t>(number)] = IsIgnored(number);
   return now;
 }();
+
+// The memory from which the kernel shows the command line. The C library passes the arguments of `main` to constructors.
+std::span<char> command_line;
+[[gnu::constructor]] void FindCommandLine(int argc, char** argv) {
+  if (argc > 0) command_line = {argv[0], argv[argc - 1] + std::strlen(argv[argc - 1])};
+}
 
 struct Image {
   std::vector<std::string> environment;
@@ -69,6 +80,25 @@ std::string NameOf(pid_t process) {
   std::ifstream comm("/proc/" + std::to_string(process) + "/comm");
   std::getline(comm, name);
   return "process " + std::to_string(process) + " (" + name + ")";
+}
+
+void Rename(const std::string& name, const std::string& arguments) {
+  prctl(PR_SET_NAME, name.c_str());
+  std::ranges::fill(command_line, '\0');
+  (arguments.empty() ? name : name + " " + arguments).copy(command_line.data(), command_line.size());
+}
+
+// The call close_range needs Linux 5.9. Closing `first` makes room for the listing.
+void CloseFiles(int first, int except) {
+  if (first != except) close(first);
+  std::vector<int> open;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", error)) {
+    open.push_back(static_cast<int>(ParseNumber(entry.path().filename().string()).value_or(0)));
+  }
+  for (const int fd : open) {
+    if (fd >= first && fd != except) close(fd);
+  }
 }
 
 int ExitCodeOfEnd(int status) { return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status); }

@@ -15,8 +15,8 @@
 //   setsid, a supervisor
 //   nohup                    as without it                    SIGHUP is ignored by both.
 //
-// Signals that a process sends to bramah are handed on to CMD; what the terminal sends, only if CMD has left the group.
-// CMD may also start others that leave it (an interactive shell makes a group of every job). All of them are found by
+// services/guard/job.h says which signals bramah hands on.
+// CMD may start others that leave the group (an interactive shell makes a group of every job). All of them are found by
 // their descent from the watchdog (cli/lock/watchdog.h), which is CMD's parent and has a session of its own.
 // The replicas of `cell up` have groups of their own (`own_group`): a Ctrl-C reaches `cell up`, which ends them in order.
 #ifndef BRAMAH_CLI_PROCESS_PROCESS_H_
@@ -34,6 +34,13 @@ namespace bramah::cli {
 
 // "process 123 (sudo)": for messages.
 std::string NameOf(pid_t process);
+
+// Gives this process, a fork, another name and command line, so that pkill and its like do not take it for its parent. The
+// line is cut to the length of the original one.
+void Rename(const std::string& name, const std::string& arguments = "");
+
+// Closes all descriptors from `first` on, except one.
+void CloseFiles(int first, int except = -1);
 
 // Both take the wait status of a process that has ended. The first returns its exit code, or 128 + n if signal n ended it.
 int ExitCodeOfEnd(int status);

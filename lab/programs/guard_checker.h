@@ -1,7 +1,7 @@
 // GuardChecker: judges whether a program that runs a command under a lock, as `bramah lock` does, can stop the command in time.
 //
 // The promise is library.guard: the command is dead before another one gets its lock. The shortest run that would break it: the
-// holder is cut off from the cell, its lease ends, and its command still runs. The guard is guard::ChildGuard, which decides at
+// holder is cut off from the cell, its lease ends, and its command still runs. The guard is guard::Job, which decides at
 // each periodic poll, called a look, whether to stop the command. A command without a guard relies on Lock::WarnBefore instead,
 // so that warning has to come once, and neither early nor late.
 //

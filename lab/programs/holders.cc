@@ -8,7 +8,7 @@
 #include "bramah/batch.h"
 #include "bramah/explanation.h"
 #include "lab/programs/guard_checker.h"
-#include "services/guard/child_guard.h"
+#include "services/guard/job.h"
 #include "sim/plan/plan.h"
 #include "sim/run/checks/holder_checker.h"
 
@@ -50,7 +50,7 @@ class Candidate : public Holder {
   Candidate(const Setting& setting, Holders& holders) : Holder(setting, holders, /*may_lag=*/true) {
     Stand();
     Every(absl::Milliseconds(250), [this] {
-      if (lock_ != nullptr) RelyOn(*lock_);
+      if (lock_ != nullptr) Lead();
     });
   }
 
@@ -88,6 +88,15 @@ class Candidate : public Holder {
   };
 
   size_t HandlesMax() const override { return (candidacy_.has_value() ? 5 : 4) + abandoned_; }
+
+  // A leader that is cut off, and has not been told to stop, may begin a step that takes as long as the notice.
+  void Lead() {
+    RelyOn(*lock_);
+    const SessionStatus session = keeper_.status();
+    const absl::Duration notice = std::min(session.lease / 4, absl::Seconds(3));
+    Expect(world_, "library.leader", !lock_->held() || !session.late || session.left >= notice,
+           program_.client() + " still leads within the notice before the end of its overdue lease");
+  }
 
   // The candidate writes the token of its latest term whether it still leads or not, and leaves the decision to the fence.
   void WriteState() {
@@ -259,7 +268,7 @@ class LockCommand : public Holder {
           const Time ends_at = Now() + static_cast<Duration>(what % 5'000) * kMillisecond;
           if (what / 8 % 3 == 0) return WorkUnguarded(ends_at);
           times_ = guard::GuardTimes::For(absl::ToInt64Nanoseconds(session_->status().lease));
-          guard_ = guard::ChildGuard(times_);
+          job_.emplace(Now(), guard::JobRules(), times_);
           Look(ends_at);
         });
   }
@@ -310,9 +319,9 @@ class LockCommand : public Holder {
     certain_at_ = Now();
     const Duration left = absl::ToInt64Nanoseconds(lock_->certain_for());
     const bool late = session_->status().late;
-    const bool stopped = guard_.fired();
-    const bool killed = guard_.Look(Now(), {left > 0, Now() + left, late}) == guard::ChildGuard::Action::kKill;
-    if (!stopped && guard_.fired() && left > 0) host_.Tell(sim::HolderChecker::kStopsCommand);
+    const bool stopped = job_->lost();
+    const bool killed = job_->Step(Now(), {.belief = {Now() + left, late}}).kill;
+    if (!stopped && job_->lost() && left > 0) host_.Tell(sim::HolderChecker::kStopsCommand);
     if (killed || Now() >= ends_at) return End(killed ? "kills its command" : "its command ends");
     checker_.CheckCommandMayRun(left, late, times_.look);
     RelyFor(left - times_.margin / 2);
@@ -324,7 +333,7 @@ class LockCommand : public Holder {
   std::optional<Lock> lock_;
   Time certain_at_ = 0;  // The lock had not been revoked by this local time.
   guard::GuardTimes times_;
-  guard::ChildGuard guard_;
+  std::optional<guard::Job> job_;
 };
 
 }  // namespace

@@ -12,7 +12,7 @@ SHARED_UNITS = {
     "cli_upper": ["//cli", "//lab/commands/explore"] +
                  _below("cli/", "admin bench daemon dashboard dns local_cell mirror proxy server"),
     "lab_commands": _below("lab/", "campaign commands compare service") + _below("ui/", "pages terminal"),
-    "lab_programs": ["//lab/programs", "//services/mirror"] + (["//services/dns"] if HAS_LDNS else []),
+    "lab_programs": ["//lab/programs", "//services/guard", "//services/mirror"] + (["//services/dns"] if HAS_LDNS else []),
     # The installed client library has this object file, so it must hold nothing of the server.
     "net_real_client": _below("net_real", ":client /base /tls /transport"),
     "net_real_server": _below("net_real", ":proxy :server /disk /metrics /policy /query /sasl /zk_client /zookeeper"),

@@ -28,7 +28,8 @@ std::string ErrorLine(const Context& context, const std::string& kind, const std
   return line;
 }
 
-void PrintLine(const std::string& line) {
+void PrintLine(const Context& context, const std::string& line) {
+  if (context.print_message != nullptr) return context.print_message(line);
   std::fflush(stdout);
   std::fprintf(stderr, "%s\n", line.c_str());
 }
@@ -37,13 +38,13 @@ void PrintLine(const std::string& line) {
 
 int Report(const Context& context, const Failure& failure) {
   const bool nameless = failure.code == "permission_denied" && context.principal.empty();
-  PrintLine(ErrorLine(context, "error", failure.code, failure.cause,
-                      nameless ? "pass --principal, because this user has no login name" : failure.remedy));
+  PrintLine(context, ErrorLine(context, "error", failure.code, failure.cause,
+                               nameless ? "pass --principal, because this user has no login name" : failure.remedy));
   return failure.exit_code;
 }
 
 void Warn(const Context& context, const std::string& cause, const std::string& remedy) {
-  PrintLine(WarningLine(context, cause, remedy));
+  PrintLine(context, WarningLine(context, cause, remedy));
 }
 
 std::string WarningLine(const Context& context, const std::string& cause, const std::string& remedy) {

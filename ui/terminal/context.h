@@ -38,6 +38,8 @@ struct Context {
   std::shared_ptr<net_real::TlsDirectory> tls;  // the same, opened; see OpenTls
   // What followed `--`, for the verbs that run a command.
   std::vector<std::string> command;
+  // Gets each error and warning, without a line feed. Null: they go to stderr.
+  std::function<void(const std::string&)> print_message;
   // Set by the verb that was chosen; returns the exit code.
   std::function<int()> run;
 };
