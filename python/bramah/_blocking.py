@@ -2,17 +2,17 @@
 import contextlib
 import functools
 import inspect
-import threading
 import time
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Concatenate, Generic, ParamSpec, Self, TypeVar
 
 from bramah import _arguments as check
 from bramah import _operations as operations
-from bramah._call import Call, ignore
+from bramah._block_end import BlockEnd
+from bramah._call import Call, ignore, nothing
 from bramah._clients import CLOSE_TIMEOUT, Attempts, BaseKeeper, BaseSession
 from bramah._errors import Error, WrongType
-from bramah._exit_guard import GuardedExit, arm
+from bramah._native import OK, PENDING, Handle, lib
 from bramah._owned import BaseLock, BaseMember, Local, Owned
 from bramah._watch import Over, Retry, Watch
 
@@ -45,20 +45,6 @@ def _following(operation: Callable[Concatenate[S, P], Watch[T]]) -> Callable[Con
 def _wait_briefly(call: Call[None]) -> None:
     with contextlib.suppress(TimeoutError):
         call.wait(time.monotonic() + CLOSE_TIMEOUT)
-
-
-def _closer() -> int | None:
-    """Returns the id of this thread, or None in a signal handler, because the block that it has interrupted goes on after it."""
-    frame = inspect.currentframe()
-    while frame is not None and frame.f_back is not None:
-        # Python calls a handler with the frame that it interrupts.
-        arguments = inspect.getargvalues(frame)
-        given = [arguments.locals.get(name) for name in arguments.args]
-        rest = arguments.locals.get(arguments.varargs or "")
-        if any(value is frame.f_back for value in [*given, *(rest if isinstance(rest, tuple) else ())]):
-            return None
-        frame = frame.f_back
-    return threading.get_ident()
 
 
 class _Blocking:
@@ -137,23 +123,24 @@ class Lock(_Blocking, BaseLock):
         return True
 
     def __enter__(self) -> Self:
-        self._enter(threading.get_ident())
-        arm(self)
+        self._enter()
         return self
 
-    def __exit__(self, kind: object, *failure: object) -> None:
-        self._leave()
+    def _after_block(self, ending: Handle, has_raised: bool) -> None:
+        """`ending` has released the lock, or has abandoned it and failed."""
         if self._released:
             return
-        if self.held:
-            return _wait_briefly(self._release(ignore))
+        if not self._lost and lib.bramah_call_wait(ending, 0) in [PENDING, OK]:
+            self._released = True
+            return _wait_briefly(Call(ending, nothing, ignore))
         error = self._give_up()
-        if kind is None:
+        if not has_raised:
             raise error
 
-    _guard = None
-    if not TYPE_CHECKING:
-        __exit__ = GuardedExit(__exit__)
+    if TYPE_CHECKING:
+        def __exit__(self, *failure: object) -> None: ...
+    else:
+        __exit__ = BlockEnd()
 
 
 class Member(_Closing, BaseMember):
@@ -190,13 +177,12 @@ class Session(_Closing, BaseSession):
         self._handle = self._open().wait()
 
     def close(self) -> None:
-        """Ends the session and releases its locks. It waits at most a second for the cell, and may be repeated.
+        """Ends the session. It waits at most a second for the cell, and may be repeated. A keeper's session stays open.
 
-        If another thread is in a lock's block, or a signal handler has interrupted one, the session is abandoned instead.
-        A keeper's session stays open.
+        Locks that are still held are abandoned, because work under them may still run.
         """
         if self._keeper is None:
-            _wait_briefly(self._close(_closer() if self._blocks else None))
+            _wait_briefly(self._close())
 
 
 class Keeper(_Closing, BaseKeeper):
@@ -214,8 +200,9 @@ class Keeper(_Closing, BaseKeeper):
     def lead(self, path: str, address: str, work: Callable[[Lock], T], *, lock_delay: float = 0, parents: bool = False) -> T:
         """Runs for leader, and calls `work` after each election. Returns its result once it has ended with the lock held.
 
-        `work` has to return once the lock is not `held`, which is final here. A lost lock is logged, and `lead` runs for leader
-        again. So it does after an outage, and if `work` raises LockLost, OutcomeUnknown or Unavailable.
+        `work` has to return once the lock is not `held`, which is final here, and leaves it 3 s with the default lease. A lost
+        lock is logged, and `lead` runs for leader again. So it does after an outage, and if `work` raises LockLost,
+        OutcomeUnknown or Unavailable.
         """
         remedy = "pass a plain function that takes the lock; for a coroutine, use bramah.aio.Keeper"
         if not callable(work):
@@ -235,4 +222,4 @@ class Keeper(_Closing, BaseKeeper):
 
     def close(self) -> None:
         """Ends the keeper with its subscriptions, and its session as Session.close does. It may be repeated."""
-        _wait_briefly(self._close(_closer() if self._blocks else None))
+        _wait_briefly(self._close())

@@ -45,15 +45,29 @@ class Call(Generic[T]):
             lib.bramah_call_clear(self.handle)  # The traceback would keep it, and a lock that is granted later.
             raise
 
+    async def ended(self, timeout: float | None = None) -> None:
+        """Waits for the end, at most `timeout` seconds. asyncio.timeout would fail in a cancelled task before Python 3.11.3."""
+        if lib.bramah_call_wait(self.handle, 0) != PENDING:
+            return
+        loop = asyncio.get_running_loop()
+        over: asyncio.Future[None] = loop.create_future()
+
+        def wake() -> None:
+            if not over.done():
+                over.set_result(None)
+
+        withdraw = when_ended(self.handle, wake)
+        timer = None if timeout is None else loop.call_later(timeout, wake)
+        try:
+            await over
+        finally:
+            withdraw()
+            if timer is not None:
+                timer.cancel()
+
     def __await__(self) -> Generator[Any, None, T]:
         try:
-            if lib.bramah_call_wait(self.handle, 0) == PENDING:
-                ended: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-                withdraw = when_ended(self.handle, lambda: None if ended.done() else ended.set_result(None))
-                try:
-                    yield from ended
-                finally:
-                    withdraw()
+            yield from self.ended().__await__()
             return self._result(lib.bramah_call_wait(self.handle, 0))
         except BaseException:
             lib.bramah_call_clear(self.handle)

@@ -15,7 +15,7 @@ from bramah._call import Call, ignore, itself, nothing
 from bramah._errors import (Error, InvalidArgument, LockLost, NotFound, OutcomeUnknown, PermissionDenied, SessionEnded,
                             Unavailable, WrongType)
 from bramah._native import Handle, lib
-from bramah._owned import BaseLock, Local, Owned
+from bramah._owned import BaseLock, Local, Owned, unreleased_locks
 from bramah._watch import Watch
 
 T = TypeVar("T")
@@ -29,6 +29,12 @@ def _warn_under_gevent() -> None:
     if monkey is not None and monkey.is_anything_patched():
         warnings.warn("bramah does not support gevent: a call blocks all greenlets of its thread, even the holder of the lock "
                       "that it waits for; use threads or asyncio", RuntimeWarning, stacklevel=3)
+
+
+def _absolute(tls: bytes) -> bytes:
+    """A session may be opened after the program has changed its working directory, as in the child of a fork."""
+    given = tls or os.environb.get(b"BRAMAH_TLS", b"")
+    return given if os.path.isabs(given) or not given else os.path.join(os.getcwdb(), given)
 
 
 class Client(Local):
@@ -61,11 +67,9 @@ class Client(Local):
             check.flag(cache, "cache", c.CACHE) | check.flag(only_stale, "only_stale", c.ONLY_STALE) |
             check.flag(former_is_gone, "former_is_gone", c.FORMER_IS_GONE),
             check.texts(endpoints, "endpoints"), check.texts(proxies, "proxies"), check.text(principal, "principal"),
-            None if tls is None else check.text(os.fspath(tls) if isinstance(tls, os.PathLike) else tls, "tls"),
+            _absolute(check.text(os.fspath(tls) if isinstance(tls, os.PathLike) else "" if tls is None else tls, "tls")),
             check.text(cell, "cell"), check.text(cell_id, "cell_id"), check.text(takes_over, "takes_over"),
             check.nanoseconds(timeout, "timeout"), 0, 0 if lease is None else check.nanoseconds(lease, "lease"))
-        # The locks whose blocks are running, each with its task or thread. A keeper shares them with its sessions.
-        self._blocks: dict[Any, object] = {}
         self._begin()
 
     def _begin(self) -> None:
@@ -77,12 +81,14 @@ class Client(Local):
     def _why_ended(self) -> str:
         return "this program closed the session" if self._is_closed() else ""
 
-    def _close(self, runner: object) -> Call[None]:
-        """Ends this for `runner`, a task or the id of a thread. The blocks of others go on, so their locks must stay taken."""
+    def _locks(self) -> list[BaseLock]:
+        return [lock for lock in unreleased_locks() if (lock._session._keeper or lock._session) is self]
+
+    def _close(self) -> Call[None]:
+        """Nothing tells whether work still runs under a lock, so each stays taken."""
         self._closed = True
-        for lock, its_runner in self._blocks.copy().items():
-            if its_runner != runner:
-                lib.bramah_lock_abandon(lock._pointer())
+        for lock in self._locks():
+            lib.bramah_lock_abandon(lock._pointer())
         return Call(self._end(), nothing, ignore)
 
     def _end(self) -> Any:
@@ -100,7 +106,6 @@ class BaseSession(Client):
     def _of_keeper(cls, owned: Owned) -> Self:
         session = cls.__new__(cls)
         session._handle, session._keeper, _ = owned
-        session._blocks = owned.parent._blocks
         return session
 
     def _open(self) -> Call[Handle]:

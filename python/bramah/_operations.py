@@ -48,7 +48,10 @@ def lock(self: BaseSession, path: str, *, timeout: float | None = None, shared: 
 
 def lead(self: BaseSession, path: str, address: str, *, timeout: float | None = None, lock_delay: float = 0,
          ephemeral: bool = False, parents: bool = False) -> Call[Owned]:
-    """Acquires an exclusive lock as `lock` does, and writes `address` to its file, where `follow_leader` finds it."""
+    """Acquires an exclusive lock as `lock` does, and writes `address` to its file, where `follow_leader` finds it.
+
+    The lock stops being `held` a little before it can be lost, so that the leader has time to stop.
+    """
     options = _lock_options(0, 1, lock_delay, timeout, ephemeral, parents)
     handle = lib.bramah_lead(self._pointer(), check.text(path), check.text(address, "address"), options)
     return Call(handle, lambda call: Owned(call, self, path))

@@ -2,9 +2,12 @@
 
 Each keeps the call that owns its C object, and its session, so that the garbage collector ends no session that is in use.
 """
+import atexit
 import inspect
 import sys
+import threading
 import warnings
+import weakref
 from collections.abc import Callable
 from typing import Any, NamedTuple, NoReturn
 
@@ -44,6 +47,22 @@ class Owned(NamedTuple):
     path: str = ""
 
 
+_locks: "weakref.WeakValueDictionary[int, BaseLock]" = weakref.WeakValueDictionary()
+
+
+def unreleased_locks() -> list["BaseLock"]:
+    """Returns those of this process that the program has neither released, abandoned nor dropped."""
+    return [lock for reference in _locks.valuerefs() if (lock := reference()) is not None and not lock._released]
+
+
+@atexit.register
+def _abandon_locks_of_threads() -> None:
+    """The interpreter frees all locks when it exits, although daemon threads may run to the very end."""
+    if threading.active_count() > 1:
+        for lock in unreleased_locks():
+            lib.bramah_lock_abandon(lock._pointer())
+
+
 class BaseLock(Local):
     _released = True  # The finalizer also runs if the constructor has failed.
     _doubt_is_final = False
@@ -55,6 +74,11 @@ class BaseLock(Local):
         self._handle, self._session, self.path = owned
         self.fence, self.permit = values.fence(self._handle), values.permit(self._handle)
         self._entered = self._released = self._lost = False
+        # Closing sets its flag before it looks for locks, so either it finds this one, or this one sees the flag.
+        _locks[id(self)] = self
+        if self._session._is_closed():
+            self._lost = True
+            lib.bramah_lock_release(self._pointer())
 
     def __del__(self, exits: Callable[[], bool] = sys.is_finalizing) -> None:
         if not self._released and not exits() and self.held:
@@ -73,7 +97,10 @@ class BaseLock(Local):
 
     @property
     def held(self) -> bool:
-        """Whether this process certainly holds the lock now. False is final, unless the session is only in jeopardy."""
+        """Whether this process certainly holds the lock now. False is final, unless the session is only in jeopardy.
+
+        A lock from `lead` is not held in the last 3 s of an overdue lease, or in its last quarter if that is less.
+        """
         return self.certain_for > 0
 
     def _pause_before_loss(self, before: float) -> float:
@@ -98,8 +125,9 @@ class BaseLock(Local):
 
     def _explain_loss(self) -> LockLost:
         why = "this program released it" if self._released else self._session._why_ended()
-        why = why or self._session.status.why.partition("; ")[0]
-        why = why or ("the cell has not responded in time" if lib.bramah_lock_certain_for(self._pointer()) else
+        status = self._session.status
+        why = why or status.why.partition("; ")[0]
+        why = why or ("the cell has not responded in time" if status.late or lib.bramah_lock_certain_for(self._pointer()) else
                       "its file was removed, or its lease lapsed")
         return self._loss(why)
 
@@ -115,22 +143,15 @@ class BaseLock(Local):
         self.abandon()
         return error
 
-    def _enter(self, runner: object) -> None:
-        """Begins a block, which `runner` runs: a task, or the id of a thread."""
+    def _enter(self) -> None:
         if self._entered:
             raise WrongType("wrong_type", f"this lock on {self.path} was used in a block before", "call session.lock again")
         self._entered = True
-        # Closing sets its flag before it looks for blocks, so either it finds this block, or the block sees the flag.
-        self._session._blocks[self] = runner
         if self._session._is_closed() or not self.held:
-            self._leave()
             error = self._explain_loss()
             self._lost = True
             self._release()  # No work has begun, so the lock-delay is not needed.
             raise error
-
-    def _leave(self) -> None:
-        self._session._blocks.pop(self, None)
 
 
 class BaseMember(Local):

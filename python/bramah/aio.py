@@ -6,8 +6,6 @@
 Cancelling a task cancels its call. A request for a lock then leaves the queue, but a change may still take effect.
 """
 import asyncio
-import contextlib
-import contextvars
 import functools
 import inspect
 import logging
@@ -16,11 +14,13 @@ from typing import Any, Concatenate, Generic, NoReturn, ParamSpec, Self, TypeVar
 
 from bramah import _arguments as check
 from bramah import _operations as operations
-from bramah._call import Call, ignore, when_ended
+from bramah._call import Call, when_ended
 from bramah._clients import CLOSE_TIMEOUT, Attempts, BaseKeeper, BaseSession
 from bramah._errors import Error, WrongType
 from bramah._native import lib
 from bramah._owned import BaseLock, BaseMember, Local, Owned, warn_of_drop
+from bramah._scope import Scope
+from bramah._values import State
 from bramah._watch import Over, Retry, Watch
 
 __all__ = ["Keeper", "Lock", "Member", "Request", "Session", "Subscription"]
@@ -34,8 +34,6 @@ _MARGIN_MAX = 3.0  # A lock's block is cancelled a quarter of the lease before t
 _INSIST_EVERY = 0.1  # A block that has not ended in that time is cancelled again at this interval, in seconds.
 
 _log = logging.getLogger("bramah")
-# The locks in whose blocks the running code is. A task inherits those of the code that creates it.
-_enclosing: contextvars.ContextVar[tuple["Lock", ...]] = contextvars.ContextVar("enclosing", default=())
 
 
 def _waiting(operation: Callable[Concatenate[S, P], Call[T]]) -> Callable[Concatenate[S, P], Coroutine[Any, Any, T]]:
@@ -62,26 +60,19 @@ def _following(operation: Callable[Concatenate[S, P], Watch[T]]) -> Callable[Con
     return method
 
 
-async def _wait_briefly(call: Call[None]) -> None:
-    """The call has begun, so it takes effect even if this is cancelled."""
-    with contextlib.suppress(TimeoutError):
-        async with asyncio.timeout(CLOSE_TIMEOUT):
-            await call
-
-
 async def _close(client: BaseSession | BaseKeeper) -> None:
     """Ends `client`. Other tasks of this event loop that hold its locks are cancelled first, and get their time to stop."""
     client._closed = True
     try:
-        others = [lock for lock, task in client._blocks.copy().items() if not lock._released and
-                  lock._task.get_loop() is asyncio.get_running_loop() and task is not asyncio.current_task()]
+        others = [lock for lock in client._locks() if isinstance(lock, Lock) and lock._task is not None and
+                  lock._task.get_loop() is asyncio.get_running_loop() and lock._task is not asyncio.current_task()]
         for lock in others:
             lock._interrupt()
         if others:
             await asyncio.wait([lock._exited for lock in others], timeout=_MARGIN_MAX)
     finally:
-        closing = client._close(asyncio.current_task())
-    await _wait_briefly(closing)
+        closing = client._close()
+    await closing.ended(CLOSE_TIMEOUT)
 
 
 class _Block:
@@ -172,15 +163,14 @@ class Lock(_Block, BaseLock):
     """An acquired lock. It is released at the end of its block, by `release`, or when the last reference to it is dropped.
 
     Its block is cancelled, as by asyncio.timeout, before the lock can be lost, and then raises LockLost. The body has a quarter
-    of the lease to stop, at most 3 s, and is then cancelled again and again. `fence` is the fencing token, and `permit` the
-    number of a semaphore's permit.
+    of the lease to stop, at most 3 s. After that, it and every task that it has created are cancelled until they end. A block
+    that may have left work behind abandons its lock. `fence` is the fencing token, and `permit` the number of a permit.
     """
     write = _waiting(operations.write_lock_file)
     sequencer = _waiting(operations.sequencer)
     release = _waiting(operations.release)
-    _interrupted = False  # The block was told to stop.
-    _cancelled = False  # Its task was still there to be cancelled.
-    _inner_interrupted = False  # A block inside this one was told to stop.
+    _task: "asyncio.Task[Any] | None" = None  # It has entered the block.
+    _cancelled = False  # That task was still there to be cancelled.
 
     async def wait_for_loss(self, *, before: float = 0) -> None:
         """Returns once the lock is certain for at most `before` seconds, which includes its loss and its release."""
@@ -190,16 +180,13 @@ class Lock(_Block, BaseLock):
     async def __aenter__(self) -> Self:
         task = asyncio.current_task()
         assert task is not None
-        if not self._entered:
-            self._task, self._cancelling = task, task.cancelling()
-        self._enter(task)
+        self._enter()
+        self._task, self._cancelling, self._scope = task, task.cancelling(), Scope()
+        self._exited: asyncio.Future[None] = task.get_loop().create_future()
         self._margin = min(self._session.status.lease / 4, _MARGIN_MAX)
         self._warning = lib.bramah_lock_warn_before(self._pointer(), int(self._margin * 1e9))
         self._withdraw = when_ended(self._warning, self._interrupt)
-        self._exited: asyncio.Future[None] = task.get_loop().create_future()
         task.add_done_callback(self._tell_of_ended_task)
-        self._outer = tuple(lock for lock in _enclosing.get() if not lock._exited.done())
-        _enclosing.set((*self._outer, self))
         return self
 
     def _tell_of_ended_task(self, task: object) -> None:
@@ -208,39 +195,65 @@ class Lock(_Block, BaseLock):
                        "enter it in the task that does the work, or stop the work after lock.wait_for_loss()", self.path)
 
     def _interrupt(self) -> None:
-        if self._released or self._interrupted:
+        assert self._task is not None
+        if self._released or self._scope.is_interrupted:
             return
-        self._interrupted = True
-        for lock in self._outer:
-            lock._inner_interrupted = True
+        self._scope.is_interrupted = True
+        for scope in self._scope.outer:
+            scope.inner_is_interrupted = True
         fate = "its block cannot be cancelled" if self._task.done() else f"its block in {self._task.get_name()} is cancelled"
         _log.warning("%s, and %s; stop any other task or thread that works under it", self._explain_loss().cause, fate)
         self._cancelled = self._task.cancel()
-        self._task.get_loop().call_later(self._margin, self._insist)
+        # After a suspension, less than the margin may be left.
+        status = self._session.status
+        left = status.left if status.state == State.ACTIVE else 0
+        self._scope.loop.call_later(max(min(self._margin, left), _INSIST_EVERY), self._insist, True)
 
-    def _insist(self) -> None:
-        """Cancels the block again, because code may swallow a cancellation, as asyncio.wait_for does in Python 3.11."""
-        if self._exited.done() or self._task.done():
-            return
-        self._task.uncancel()  # All cancellations by this lock count as one.
-        self._task.cancel()
-        self._task.get_loop().call_later(_INSIST_EVERY, self._insist)
+    def _insist(self, is_first: bool = False) -> None:
+        """Code may swallow a cancellation, as asyncio.wait_for does in Python 3.11, and a TaskGroup passes on only its first."""
+        assert self._task is not None
+        tasks = self._scope.unfinished_tasks()
+        if self._scope.is_open and not self._task.done():
+            self._task.uncancel()  # All cancellations by this lock count as one.
+            tasks.append(self._task)
+        if tasks and is_first:
+            _log.error("the block of the lock on %s, or a task that it has created, outlives that lock and is cancelled until it "
+                       "ends; let it end when it is cancelled", self.path)
+        for task in tasks:
+            task.cancel()
+        if tasks:
+            self._scope.loop.call_later(_INSIST_EVERY, self._insist)
+
+    async def _end_hold(self, raised: type[BaseException] | None) -> None:
+        """Releases the lock, unless the block may have left work behind. asyncio.gather ends before its other tasks do."""
+        scope, has_ended = self._scope, False
+        try:
+            if stopping := scope.stopping_tasks():
+                await asyncio.wait(stopping, timeout=self._margin)
+            has_failed = raised is not None and issubclass(raised, Exception)
+            # The interruption of another lock's block cuts the work of this one short too, if either block contains the other.
+            is_cut_short = scope.inner_is_interrupted or any(outer.is_interrupted for outer in scope.outer)
+            has_ended = not (scope.may_run_in_executor() or scope.stopping_tasks() or (has_failed and scope.unfinished_tasks()) or
+                             (raised is not None and is_cut_short))
+        finally:
+            if not has_ended:
+                self.abandon()
+        if has_ended:
+            await self._release().ended(CLOSE_TIMEOUT)
 
     async def __aexit__(self, *failure: Any) -> None:
+        assert self._task is not None
+        scope = self._scope
+        scope.close()
         self._withdraw()
         self._exited.set_result(None)
         self._task.remove_done_callback(self._tell_of_ended_task)
-        self._leave()
-        _enclosing.set(tuple(lock for lock in _enclosing.get() if lock is not self))
         # A cancellation from elsewhere takes precedence.
         only_ours = self._cancelled and self._task.uncancel() <= self._cancelling and failure[0] is asyncio.CancelledError
-        if not self._interrupted and self._released:
+        if not scope.is_interrupted and self._released:
             return
-        if not self._interrupted and self.held:
-            # The interruption of another lock's block cuts the work of this one short too, if either block contains the other.
-            if failure[0] is not None and (self._inner_interrupted or any(lock._interrupted for lock in self._outer)):
-                return self.abandon()
-            return await _wait_briefly(self._release(ignore))
+        if not scope.is_interrupted and self.held:
+            return await self._end_hold(failure[0])
         error = self._give_up()
         if failure[0] is None or only_ours:
             raise error from failure[1]
@@ -251,7 +264,7 @@ class Member(_Closing, BaseMember):
 
     async def close(self) -> None:
         """Leaves the group."""
-        await _wait_briefly(self._leave())
+        await self._leave().ended(CLOSE_TIMEOUT)
 
 
 class Session(_Closing, BaseSession):
@@ -286,9 +299,9 @@ class Session(_Closing, BaseSession):
         return self.__aenter__().__await__()
 
     async def close(self) -> None:
-        """Ends the session and releases its locks. It may be repeated. A keeper's session stays open.
+        """Ends the session. It may be repeated. A keeper's session stays open.
 
-        If other tasks are in the blocks of its locks, it cancels them, and then abandons the session instead.
+        Locks that are still held are abandoned. If other tasks are in their blocks, it cancels those first.
         """
         if self._handle is not None and self._keeper is None:
             await _close(self)

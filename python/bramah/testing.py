@@ -26,14 +26,18 @@ def _run(program: str, *arguments: object) -> str:
     return done.stdout
 
 
-def _remove(program: str, directory: str, owner: int) -> None:
+# Waits for a line or for the end of its input, which comes with the end of this process, however that ends.
+_REMOVER = 'read -r line; "$0" cell down --dir "$1"; rm -rf "$1"'
+
+
+def _remove(remover: "subprocess.Popen[bytes]", owner: int) -> None:
     if os.getpid() == owner:  # The child of a fork leaves its parent's cell alone.
-        subprocess.run([program, "cell", "down", "--dir", directory], capture_output=True)
-        shutil.rmtree(directory, ignore_errors=True)
+        remover.communicate(b"\n")
 
 
 class Cell:
-    """Starts a cell with `bramah cell up`, and returns once it has a master. Its block or `close` stops it and deletes its data.
+    """Starts a cell with `bramah cell up`, and returns once it has a master. Its block, `close` or the end of this process
+    stops it and deletes its data.
 
         with bramah.testing.Cell() as cell, bramah.Session(cell.endpoints) as session:
             cell.kill(cell.master())
@@ -50,7 +54,9 @@ class Cell:
             raise Error("no_program", f"there is no program '{program}'", "install the package bramah, or pass `program`")
         self._program, self._replicas = os.path.abspath(found), replicas
         self._directory = tempfile.mkdtemp(prefix="bramah-cell-")
-        self._remove = weakref.finalize(self, _remove, self._program, self._directory, os.getpid())
+        remover = subprocess.Popen(["/bin/sh", "-c", _REMOVER, self._program, self._directory], stdin=subprocess.PIPE,
+                                   stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, start_new_session=True)
+        self._remove = weakref.finalize(self, _remove, remover, os.getpid())
         lines = self._control("up", "--detach", "-n", replicas, *(["--", *options] if options else []))
         self.environment = dict(word.split("=", 1) for word in shlex.split(lines) if "=" in word)
         self.endpoints = self.environment["BRAMAH_ENDPOINTS"]

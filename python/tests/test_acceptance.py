@@ -4,6 +4,8 @@ import ctypes
 import os
 import random
 import subprocess
+import sys
+import time
 
 import bramah
 import pytest
@@ -161,3 +163,11 @@ def test_another_protobuf_may_be_loaded_globally(top, tmp_path, run_python, libr
     (tmp_path / "other.py").write_text(f"import ctypes; ctypes.CDLL('{library}', {os.RTLD_GLOBAL})")
     script = f"import sys, {order}; lock = bramah.Session().lock(sys.argv[1]); print(lock.held)"
     assert run_python(script, top + "/lock") == "True\n"
+
+
+def test_a_test_cell_ends_with_its_killed_process(tmp_path):
+    script = "import bramah.testing, os; cell = bramah.testing.Cell(1); os.kill(os.getpid(), 9)"
+    assert subprocess.run([sys.executable, "-c", script], env={**os.environ, "TMPDIR": str(tmp_path)}).returncode == -9
+    deadline = time.monotonic() + 60
+    while list(tmp_path.iterdir()):
+        assert time.monotonic() < deadline

@@ -2,7 +2,7 @@
 import asyncio
 import concurrent.futures
 import contextlib
-import functools
+import gc
 import inspect
 import itertools
 import signal
@@ -88,21 +88,151 @@ def test_closing_under_another_threads_block_keeps_its_lock_taken(session, top, 
         holder.result()
 
 
-def test_closing_in_ones_own_block_releases_at_once(session, top):
-    other = bramah.Session()
-    with pytest.raises(bramah.LockLost), other.lock(top + "/job", lock_delay=DELAY):
-        other.close()
-    assert fate_of(session, top + "/job") == "released"
-
-
-@pytest.mark.parametrize("handler", [lambda closing, *arrival: closing.close(), lambda closing, number, frame: closing.close()])
-def test_closing_in_a_signal_handler_keeps_the_lock_of_the_interrupted_block_taken(session, top, handler):
+@pytest.mark.parametrize("closer", ["itself", "handler", "no block"])
+def test_closing_abandons_every_lock_that_is_still_held(session, top, closer):
     other = bramah.Session(lease=2)
-    former = signal.signal(signal.SIGUSR1, functools.partial(handler, other))
-    with pytest.raises(bramah.LockLost), other.lock(top + "/job", lock_delay=DELAY):
-        signal.raise_signal(signal.SIGUSR1)
+    former = signal.signal(signal.SIGUSR1, lambda *arrival: other.close())
+    lock = other.lock(top + "/job", lock_delay=DELAY)
+    if closer == "no block":
+        other.close()
+    else:
+        with pytest.raises(bramah.LockLost), lock:
+            signal.raise_signal(signal.SIGUSR1) if closer == "handler" else other.close()
     signal.signal(signal.SIGUSR1, former)
+    assert not lock.held
     assert fate_of(session, top + "/job") == "delayed"
+
+
+@pytest.mark.parametrize("thread, fate", [("pass", "released"), ("start(target=Event().wait, daemon=True)", "delayed")])
+def test_an_exit_releases_a_lock_only_if_no_other_thread_runs(session, top, run_python, thread, fate):
+    run_python(f"""
+        import bramah, sys
+        from threading import Event, Thread
+        start = lambda **how: Thread(**how).start()
+        lock = bramah.Session(lease=2).lock(sys.argv[1], lock_delay={DELAY})
+        {thread}
+        """, top + "/job")
+    assert fate_of(session, top + "/job") == fate
+
+
+def test_a_stack_that_is_popped_keeps_its_lock(session, top):
+    with contextlib.ExitStack() as stack:
+        lock = stack.enter_context(session.lock(top + "/job"))
+        stack.pop_all()
+    gc.collect()
+    lock.release()
+
+
+@pytest.mark.parametrize("end, fate", [("awaited", "released"), ("timeout", "delayed"), ("swallowed", "delayed"),
+                                       ("left", "delayed"), ("in a task", "delayed")])
+def test_a_block_whose_thread_may_still_run_abandons_its_lock(session, top, end, fate):
+    async def body():
+        may_end = threading.Event()
+        async with bramah.aio.Session(lease=2) as other:
+            with contextlib.suppress(TimeoutError):
+                async with other.lock(top + "/job", lock_delay=DELAY):
+                    if end == "awaited":
+                        await asyncio.to_thread(may_end.set)
+                    elif end == "left":
+                        asyncio.get_running_loop().run_in_executor(None, may_end.wait)
+                    elif end == "in a task":
+                        task = asyncio.create_task(asyncio.to_thread(may_end.wait))
+                        await asyncio.wait([task], timeout=0.01)
+                    else:
+                        with contextlib.suppress(TimeoutError) if end == "swallowed" else contextlib.nullcontext():
+                            async with asyncio.timeout(0.01):
+                                await asyncio.to_thread(may_end.wait)
+                        await other.stat(top)
+            may_end.set()
+    run(body)
+    assert fate_of(session, top + "/job") == fate
+
+
+@pytest.mark.parametrize("end, fate", [("error", "delayed"), ("cancel", "released"), ("slow cancel", "delayed"),
+                                       ("cancel beside a task", "released")])
+def test_a_block_that_ends_before_its_tasks_does_not_release_under_them(session, top, end, fate):
+    async def work(other):
+        try:
+            await until_cancelled()
+        finally:
+            await (until_cancelled() if end == "slow cancel" else other.stat(top))
+            holders.append(session.stat(top + "/job").holder_count)
+
+    async def fail(holder):
+        if end == "error":
+            raise KeyError
+        holder.cancel()
+        await until_cancelled()
+
+    async def hold(other):
+        async with other.lock(top + "/job", lock_delay=DELAY):
+            if end == "cancel beside a task":
+                background.append(asyncio.create_task(until_cancelled()))
+            await asyncio.gather(work(other), fail(asyncio.current_task()))
+
+    async def body():
+        async with bramah.aio.Session(lease=2) as other:
+            await asyncio.gather(hold(other), return_exceptions=True)
+            assert holders == ([1] if fate == "released" else [])
+
+    holders, background = [], []
+    run(body)
+    assert fate_of(session, top + "/job") == fate
+
+
+@pytest.mark.parametrize("in_group", [False, True])
+def test_every_task_of_a_lost_block_is_cancelled_until_it_ends_and_no_other(top, caplog, in_group):
+    async def stubborn():
+        for _ in range(3):
+            with contextlib.suppress(asyncio.CancelledError):
+                await until_cancelled()
+
+    async def body():
+        made = []
+        loop = asyncio.get_running_loop()
+        loop.set_task_factory(lambda loop, work, **how: made.append(work) or asyncio.Task(work, loop=loop, **how))
+        stranger = asyncio.create_task(until_cancelled())
+        async with bramah.aio.Session(lease=2) as other:
+            with pytest.raises(bramah.LockLost):
+                async with other.lock(top + "/job"), asyncio.TaskGroup() as group:
+                    task = (group if in_group else asyncio).create_task(stubborn())
+                    other.abandon()
+                    await until_cancelled()
+            await task
+        assert len(made) == 2 and not stranger.done()
+        stranger.cancel()
+    run(body)
+    assert caplog.text.count("outlives that lock") == 1
+
+
+def test_a_cancelled_task_finishes_its_cleanup_although_the_cell_is_silent(bramah_cell):
+    async def serve(other):
+        try:
+            await until_cancelled()
+        finally:
+            await other.close()
+            cleaned.append(True)
+
+    async def body():
+        task = asyncio.create_task(serve(await bramah.aio.Session()))
+        await asyncio.to_thread(bramah_cell.pause)
+        task.cancel()
+        await asyncio.wait([task])
+
+    cleaned = []
+    run(body)
+    assert cleaned
+
+
+def test_a_blocking_leader_is_told_before_its_lease_ends(bramah_cell):
+    def work(lock):
+        bramah_cell.pause()
+        lock.wait_for_loss()
+        raise KeyError(lock.held, keeper.session().status.state)
+
+    with bramah.Keeper() as keeper, pytest.raises(KeyError) as raised:
+        keeper.lead("/ls/local/primary", "me", work)
+    assert raised.value.args == (False, bramah.State.ACTIVE)
 
 
 def test_an_abandoned_lock_is_delayed_and_its_session_lives_on(session, top):
