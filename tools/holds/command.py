@@ -1,27 +1,47 @@
-"""The worker under `bramah lock` and `bramah elect`. usage: command.py END"""
+"""The worker of a job under `bramah lock`, `bramah elect` or flock. usage: command.py END [pool]"""
 import math
 import os
 import signal
 import sys
 import time
+from concurrent.futures import ProcessPoolExecutor
+from pathlib import Path
 
-from protocol import STEP, TICK, record_work
+from protocol import TICK, record_work, timing_of
+
+SAME_SIGNAL = 0.05  # timeout and runuser repeat a signal within so many seconds. A later one aborts the cleanup.
 
 
-def main(end: str) -> int:
+def work(end: str) -> int:
+    # The holder warns of a worker that needs more than a second.
+    cleanup = 3 if end in ["closed-output", "blocked-output"] else timing_of(end).step
+    signalled_at = math.inf
+
+    def clean_up(*arrival: object) -> None:
+        nonlocal signalled_at
+        signalled_at = min(signalled_at, time.monotonic())
+        if time.monotonic() - signalled_at > SAME_SIGNAL:
+            os._exit(1)
+
+    signal.signal(signal.SIGTERM, signal.SIG_IGN if end == "crash" else clean_up)
     stop_at = math.inf
-
-    def finish_slowly(*arrival: object) -> None:
-        nonlocal stop_at
-        # The holder warns of a worker that needs more than five seconds.
-        stop_at = min(stop_at, time.monotonic() + (6 if end == "closed-output" else STEP))
-
-    signal.signal(signal.SIGTERM, finish_slowly)
-    while (now := time.monotonic()) < stop_at and not (end in ["return", "exception"] and os.path.exists("end")):
+    while (now := time.monotonic()) < min(signalled_at + cleanup, stop_at):
         record_work(now)
+        if os.path.exists("end") and end in ["return", "exception", "background"]:
+            stop_at = min(stop_at, now + (cleanup if end == "background" else 0))
         time.sleep(TICK)
-    return 255 if end == "exception" else 0
+    if signalled_at == math.inf:
+        return 255 if end == "exception" else 0
+    Path("clean").touch()
+    sys.stdout.flush()
+    os._exit(0)  # The worker of a pool would wait for another task.
+
+
+def work_in_pool(end: str) -> int:
+    """The other worker of the pool is idle, and stays so for ever if the main process dies."""
+    with ProcessPoolExecutor(2) as pool:
+        return pool.submit(work, end).result()
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1]))
+    sys.exit((work_in_pool if sys.argv[2:] == ["pool"] else work)(sys.argv[1]))

@@ -18,15 +18,24 @@
 #include "absl/time/clock.h"
 #include "bramah/c.h"
 #include "bramah/client.h"
+#include "bramah/recipes.h"
 #include "bramah/session_keeper.h"
 
 namespace {
 
 constexpr char kPath[] = "/ls/local/job";
-constexpr absl::Duration kLease = absl::Seconds(2);
-constexpr absl::Duration kLockDelay = absl::Seconds(1);
-constexpr absl::Duration kStep = absl::Milliseconds(1'200);
 constexpr absl::Duration kTick = absl::Milliseconds(10);
+
+// As timing_of in protocol.py.
+struct Timing {
+  absl::Duration lease = absl::Seconds(2);
+  absl::Duration lock_delay = absl::Seconds(1);
+  absl::Duration step = absl::Milliseconds(1'200);
+};
+
+Timing TimingOf(const std::string& end) {
+  return end == "cut-off" ? Timing{.lease = absl::Seconds(12), .lock_delay = absl::ZeroDuration(), .step = kTick} : Timing();
+}
 
 using CertainFor = std::function<absl::Duration()>;
 
@@ -37,9 +46,9 @@ void AwaitFile(const char* name) {
   while (!std::filesystem::exists(name)) absl::SleepFor(kTick);
 }
 
-void Step(const CertainFor& certain_for) {
-  const absl::Duration until = Now() + kStep;
-  if (certain_for() <= kStep) return absl::SleepFor(kTick);
+void Step(absl::Duration length, const CertainFor& certain_for) {
+  const absl::Duration until = Now() + length;
+  if (certain_for() <= length) return absl::SleepFor(kTick);
   for (absl::Duration now = Now(); now < until; now = Now()) {
     std::ofstream("work", std::ios::app) << std::fixed << std::setprecision(6) << absl::ToDoubleSeconds(now) << "\n";
     absl::SleepFor(kTick);
@@ -57,15 +66,15 @@ bool Work(const std::string& end, const CertainFor& certain_for, const std::func
     });
   }
   const auto finished = [&end] { return (end == "return" || end == "exception") && std::filesystem::exists("end"); };
-  while (certain_for() > absl::ZeroDuration() && !finished()) Step(certain_for);
+  while (certain_for() > absl::ZeroDuration() && !finished()) Step(TimingOf(end).step, certain_for);
   std::ofstream("left").flush();
   return finished();
 }
 
 void HoldWithSession(const std::string& end) {
-  bramah::Session session = bramah::Session::Open({.lease = kLease}).value();
+  bramah::Session session = bramah::Session::Open({.lease = TimingOf(end).lease}).value();
   try {
-    bramah::Lock lock = session.Acquire(kPath, {.lock_delay = kLockDelay}).value();
+    bramah::Lock lock = bramah::Lead(session, kPath, "address", {.lock_delay = TimingOf(end).lock_delay}).value();
     const auto close = [&] {
       lock.Abandon();
       session.Close().IgnoreError();
@@ -81,7 +90,7 @@ void HoldWithSession(const std::string& end) {
 }
 
 void HoldWithKeeper(const std::string& end) {
-  std::optional<bramah::SessionKeeper> keeper = bramah::SessionKeeper::Start({.lease = kLease}).value();
+  std::optional<bramah::SessionKeeper> keeper = bramah::SessionKeeper::Start({.lease = TimingOf(end).lease}).value();
   std::promise<std::shared_ptr<bramah::Lock>> elected;
   bool has_led = false;
   const auto tell = [&](const bramah::Leadership& lock) {
@@ -89,7 +98,7 @@ void HoldWithKeeper(const std::string& end) {
     has_led = true;
     elected.set_value(*lock);
   };
-  std::optional<bramah::Subscription> candidacy = keeper->Lead(kPath, "address", tell, {.lock_delay = kLockDelay});
+  std::optional<bramah::Subscription> candidacy = keeper->Lead(kPath, "address", tell, {.lock_delay = TimingOf(end).lock_delay});
   const std::shared_ptr<bramah::Lock> lock = elected.get_future().get();
   const auto close = [&] {
     lock->Abandon();
@@ -109,12 +118,12 @@ bramah_call* Must(bramah_call* call) {
 void HoldWithC(const std::string& end) {
   bramah_options options{};
   options.size = sizeof(options);
-  options.lease = absl::ToInt64Nanoseconds(kLease);
+  options.lease = absl::ToInt64Nanoseconds(TimingOf(end).lease);
   bramah_lock_options delayed{};
   delayed.size = sizeof(delayed);
-  delayed.lock_delay = absl::ToInt64Nanoseconds(kLockDelay);
+  delayed.lock_delay = absl::ToInt64Nanoseconds(TimingOf(end).lock_delay);
   bramah_call* const opened = Must(bramah_open(&options));
-  bramah_call* const held = Must(bramah_acquire(bramah_call_session(opened), kPath, &delayed));
+  bramah_call* const held = Must(bramah_lead(bramah_call_session(opened), kPath, "address", &delayed));
   bramah_lock* const lock = bramah_call_lock(held);
   const auto close = [&] {
     bramah_call_free(bramah_lock_abandon(lock));

@@ -11,7 +11,9 @@ from pathlib import Path
 
 import bramah
 import bramah.aio
-from protocol import LEASE, LOCK_DELAY, PATH, STEP, TICK, await_file, record_work
+from protocol import PATH, TICK, await_file, record_work, timing_of
+
+LEASE, LOCK_DELAY, STEP = timing_of(sys.argv[2])
 
 
 class JobFailed(Exception):
@@ -52,14 +54,18 @@ def hold(interface: str, end: str) -> None:
         with contextlib.suppress(JobFailed, KeyboardInterrupt, bramah.LockLost, bramah.SessionEnded):
             if isinstance(client, bramah.Keeper):
                 return client.lead(PATH, "address", work, lock_delay=LOCK_DELAY)
-            with client.lock(PATH, lock_delay=LOCK_DELAY) as lock:
+            with client.lead(PATH, "address", lock_delay=LOCK_DELAY) as lock:
                 work(lock)
 
     client: bramah.Keeper | bramah.Session
     client = bramah.Keeper(lease=LEASE) if interface == "python-keeper" else bramah.Session(lease=LEASE)
     with client:
-        if end not in ["close", "borrow"]:
+        if end not in ["close", "borrow", "removal"]:
             run()
+        elif end == "removal":
+            threading.Thread(target=run).start()
+            await_file("end")
+            (client.session() if isinstance(client, bramah.Keeper) else client).remove(PATH)
         else:
             threading.Thread(target=run).start()
             await_file("end")
@@ -72,7 +78,7 @@ async def hold_with_asyncio(interface: str, end: str) -> None:
     async def work(lock: bramah.aio.Lock) -> None:
         with block():
             while goes_on(end):
-                # A program that cancels a block by itself has to end that block's threads, so it uses none here.
+                # A cancellation releases the lock only if the block has no thread at work.
                 if end in ["cancellation", "signal"]:
                     record_work(time.monotonic())
                     await asyncio.sleep(TICK)
@@ -91,7 +97,7 @@ async def hold_with_asyncio(interface: str, end: str) -> None:
         holder = asyncio.create_task(run())
         asyncio.get_running_loop().add_signal_handler(signal.SIGINT, holder.cancel)
         await asyncio.to_thread(await_file, "end")
-        if end == "cancellation":
+        if end in ["cancellation", "cancelled-thread"]:
             holder.cancel()
         if end == "close":
             await client.close()
