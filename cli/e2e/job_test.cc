@@ -288,11 +288,11 @@ TEST_F(JobTest, TheHolderIgnoresAClosedPipeAndItsCommandDoesNot) {
   EXPECT_EQ(holder->Wait().code, 0);
 }
 
-// The worker counts its signals, and finishes its cleanup only after the holder has handed on a later SIGWINCH.
+// Each worker counts its signals. A later SIGWINCH ends the command, so the holder has dealt with the SIGTERM by then.
 TEST_F(JobTest, OneSigtermReachesEachProcessOnceWhoeverItIsSentTo) {
-  std::ofstream(scratch_ + "/worker") << "trap 'echo term >> $w/$1' TERM; trap 'kill -WINCH $(cat $w/next); exit' WINCH\n"
+  std::ofstream(scratch_ + "/worker") << "trap 'echo term >> $w/$1' TERM; trap exit WINCH\n"
                                       << "echo $$ > $w/$1-pid; while :; do sleep 0.01; done\n";
-  const std::string job = "sh -c 'setsid sh $w/worker outside & sh $w/worker inside & echo $! > $w/next; exec sh $w/worker top'";
+  const std::string job = "sh -c 'setsid sh $w/worker outside & sh $w/worker inside & exec sh $w/worker top'";
   for (const std::string locks : {"$b lock $l -- ", "$b lock $l -- $b lock $l-2 -- "}) {
     for (const std::string target : {"holder", "group", "all", "children"}) {
       SCOPED_TRACE(locks + target);
@@ -310,7 +310,9 @@ TEST_F(JobTest, OneSigtermReachesEachProcessOnceWhoeverItIsSentTo) {
       }
       ASSERT_TRUE(WaitFor([&] { return Read(scratch_ + "/outside") == "term\n"; }));
       ASSERT_EQ(kill(first, SIGWINCH), 0);
-      ASSERT_TRUE(WaitFor([&] { return IsGone(workers[0]) && IsGone(workers[1]); }));
+      ASSERT_TRUE(WaitFor([&] { return IsGone(workers[0]); }));
+      ASSERT_EQ(kill(workers[1], SIGWINCH), 0);
+      ASSERT_TRUE(WaitFor([&] { return IsGone(workers[1]); }));
       for (const char* name : {"top", "inside", "outside"}) EXPECT_EQ(Read(scratch_ + "/" + name), "term\n") << name;
       EXPECT_FALSE(IsFree());
       kill(workers[2], SIGKILL);
