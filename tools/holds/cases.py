@@ -75,4 +75,4 @@ class Case(NamedTuple):
         below = {"sh": worker, "timeout": ["timeout", "600", *worker], "setsid": ["setsid", "--wait", *worker],
                  "runuser": ["runuser", "--command", shlex.join(["exec", *worker]), "root"], "pool": [*worker, "pool"]}[self.job]
         rest = "until [ -e end ]; do sleep 0.01; done" if self.end == "background" else "wait $!"
-        return ["sh", "-c", f'echo $PPID > parent; echo $$ > command; "$@" & {rest}', "sh", *below]
+        return ["sh", "-c", f'echo $PPID > parent; echo $$ > command; "$@" >> log 2>&1 & {rest}', "sh", *below]

@@ -13,8 +13,8 @@ SAME_SIGNAL = 0.05  # timeout and runuser repeat a signal within so many seconds
 
 
 def work(end: str) -> int:
-    # The holder warns of a worker that needs more than a second.
-    cleanup = 3 if end in ["closed-output", "blocked-output"] else timing_of(end).step
+    # The holder warns of a worker that needs more than a second, and runuser kills one after two.
+    cleanup = 1.6 if end in ["closed-output", "blocked-output"] else timing_of(end).step
     signalled_at = math.inf
 
     def clean_up(*arrival: object) -> None:

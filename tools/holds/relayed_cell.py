@@ -27,6 +27,9 @@ class RelayedCell:
     def cut(self) -> None:
         self._is_cut.set()
 
+    def heal(self) -> None:
+        self._is_cut.clear()
+
     def _accept(self) -> None:
         with contextlib.suppress(OSError):
             while True:

@@ -118,6 +118,8 @@ def contend(case: Case, folder: Path, cell: bramah.testing.Cell | RelayedCell, h
         lock, granted_at = granted.result()
         if case.end == "suspension":
             os.killpg(holder.process.pid, signal.SIGCONT)
+        if isinstance(cell, RelayedCell):
+            cell.heal()
         time.sleep(USUAL.step)  # Work that overlaps shows itself meanwhile.
         lock.release()
     (folder / "over").touch()
