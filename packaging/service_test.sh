@@ -56,7 +56,7 @@ read -r -a words < <(manual ExecStart |
 env --default-signal "${words[@]}" > "$work/said" &
 service=$!
 exec 3< "$work/said"
-says() { read -r -t 60 -u 3 line && [[ $line == $1* ]] || fail "the elected service does not say: $1"; }
+says() { { read -r -t 60 -u 3 line && [[ $line == $1* ]]; } || fail "the elected service does not say: $1"; }
 says "elected host:8080"
 says serving
 MAINPID=$service sh -c "$(manual ExecReload | sed 's,^/bin/,,')"

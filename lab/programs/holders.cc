@@ -59,6 +59,10 @@ class Candidate : public Holder {
     // Every other candidate acts only as the leader, because a new candidacy would hide that its keeper has given up.
     if (lock_ == nullptr && host_.number() % 2 == 1) return;
     if (what % 16 == 0 || (what % 16 == 4 && lock_ != nullptr)) {
+      if (abandoned_ > 0) {
+        world_.reporter->NotJudged("library.leader", "a simulated client closes a session that the library abandons");
+        RelyFor(0);
+      }
       renews_ = true;
       leads_in_ = 0;
       return keeper_.Renew();
@@ -155,9 +159,11 @@ class Candidate : public Holder {
     if (!IsPublished() && vacant && !leader_.empty()) wrong = "it still sees the former leader " + leader_;
     if (members_ != history().NodeAt("/group").children) wrong = "it sees other members than the group has";
     if (history().NodeAt("/group/" + program_.client()).owner != SessionIn(cell)) wrong = "its session owns no file in the group";
-    const bool stands = HasLock(cell, "/primary") ? lock_ != nullptr : AwaitsLock(cell, "/primary");
+    // The cell still counts a lock that was abandoned at the notice.
+    const bool holds = HasLock(cell, "/primary") && (abandoned_ == 0 || lock_ != nullptr);
+    const bool stands = holds ? lock_ != nullptr : AwaitsLock(cell, "/primary");
     if (candidacy_.has_value() && !stands) wrong = "it neither leads nor stands";
-    if (!candidacy_.has_value() && (stands || HasLock(cell, "/primary"))) wrong = "it has not withdrawn";
+    if (!candidacy_.has_value() && (stands || holds)) wrong = "it has not withdrawn";
     if (!joined_) wrong = "it has not heard that it is a member";
     if (!active_) wrong = "its keeper has no session: " + keeper_.status().why;
     return Await("library.converges", wrong.empty(), wrong);

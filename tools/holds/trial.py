@@ -131,7 +131,8 @@ def contend(case: Case, folder: Path, cell: bramah.testing.Cell | RelayedCell, h
 
 def run_trial(case: Case, folder: Path) -> Record:
     """Raises TimeoutError if the holder or the rival does not get on."""
-    with RelayedCell(folder) if case.end == "cut-off" else bramah.testing.Cell(1) as cell:
+    cell: bramah.testing.Cell | RelayedCell = RelayedCell(folder) if case.end == "cut-off" else bramah.testing.Cell(1)
+    with cell:
         holder = Holder(case, folder, cell.environment)
         try:
             return contend(case, folder, cell, holder)

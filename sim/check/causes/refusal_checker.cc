@@ -74,6 +74,10 @@ void RefusalChecker::AfterReplicaStep(const ProcessStep& step) {
     if (ReachesApplication(reply.code())) CollectCauses(*view.cell, SessionId());
   });
   if (view.role != replica::Role::kLeader) return;
+  // A change of an ACL may end a wait without a reply, and the node may be gone when its client hears of that.
+  for (uint32_t client = 1; step.Has(CoreEvent::kAclChanged) && client <= requests_->size(); ++client) {
+    CollectCauses(*view.cell, requests_->Of(client).session);
+  }
   if (volume_bytes_ != 0) CollectForVolume(step);
   if (reconfigured) leader.configuration = *view.configuration;
   leader.configured_at = view.configured_at;
