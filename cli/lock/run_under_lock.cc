@@ -269,7 +269,7 @@ class Run {
   void NameRest(bool were_killed) {
     std::vector<pid_t> rest = watchdog_.Processes();
     if (rest.empty()) return;
-    std::ranges::stable_partition(rest, [](pid_t process) { return getsid(process) == getsid(0); });
+    std::stable_partition(rest.begin(), rest.end(), [](pid_t process) { return getsid(process) == getsid(0); });
     const std::string name = NameOf(rest.front());
     const std::string survives = name + " is still running and " +
                                  (IsOutOfReach(rest.front()) ? "can be stopped only by its user" : "does not react to SIGKILL");

@@ -144,6 +144,30 @@ TEST(ClientLocks, AQueuedAcquireIsGrantedByAnItemWhichIsAcknowledgedAtOnce) {
   EXPECT_EQ(h.Last<v1::KeepAlive>().acknowledged(), 1u);
 }
 
+TEST(ClientLocks, AReleaseNamesTheFirstAcquireEvenIfTheSecondIsAnsweredFirst) {
+  Harness h;
+  h.OpenSession();
+  const Waiting first = WaitForLock(h);
+  h.Acquire(first.handle);
+  const v1::Request second = h.Last<v1::Request>();
+  h.Reply(second, v1::OK, 60);
+  Grant(h, first);
+  v1::Command release;
+  release.set_kind(v1::RELEASE);
+  release.set_handle(first.handle.value());
+  h.Call(release);
+  EXPECT_EQ(h.Last<v1::Request>().command().kind(), v1::RELEASE);
+  EXPECT_EQ(h.Last<v1::Request>().command().acquire_seq(), second.command().seq() - 1);
+}
+
+TEST(ClientLocks, AWaitThatTheCellHasForgottenWasDenied) {
+  Harness h;
+  h.OpenSession();
+  const Waiting waiting = WaitForLock(h);
+  h.Reply(h.Last<v1::Request>(), v1::CANCELLED);
+  EXPECT_EQ(h.CodeOf(waiting.call), v1::PERMISSION_DENIED);
+}
+
 TEST(ClientLocks, ItemsAreProcessedOnceInOrderAndCountAnewInEachEpoch) {
   Harness h;
   h.OpenSession();
