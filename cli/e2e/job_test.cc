@@ -403,7 +403,8 @@ TEST_F(JobTest, OnlyALivePrimaryIsPrinted) {
 
 TEST_F(JobTest, WithoutProcNothingIsLockedOrRun) {
   const std::string hidden = "unshare --map-root-user --mount sh -c 'mount -t tmpfs none /proc && exec \"$@\"' sh ";
-  if (Script(hidden + "$b --version")->Wait().code != 0) GTEST_SKIP() << "this needs a mount namespace, and no sanitizer";
+  const Finished version = Script(hidden + "$b --version")->Wait();
+  if (version.code != 0 || !version.err.empty()) GTEST_SKIP() << "this needs a mount namespace, and no sanitizer";
   const Finished run = Script(hidden + "$b lock $l -- echo ran")->Wait();
   EXPECT_EQ(run.code, 78);
   EXPECT_EQ(run.out, "");

@@ -14,6 +14,7 @@
 #include <thread>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "net_real/base/clock.h"
 
 namespace bramah::cli {
@@ -48,11 +49,6 @@ int WriteWhole(int fd, std::string_view text) {
 
 struct BackgroundWriter::State {
   void Run() {
-    // With `stty tostop`, a write from the background would otherwise suspend the whole process group.
-    sigset_t stop;
-    sigemptyset(&stop);
-    sigaddset(&stop, SIGTTOU);
-    pthread_sigmask(SIG_BLOCK, &stop, nullptr);
     std::unique_lock lock(mutex);
     for (;;) {
       changed.wait(lock, [this] { return closed || !lines.empty(); });
@@ -63,6 +59,7 @@ struct BackgroundWriter::State {
       lock.unlock();
       const int result = WriteWhole(fd, line);
       if (error == 0) error = result;
+      if (result == EPIPE) kill(getpid(), SIGPIPE);  // The one that came with the write is blocked.
       lock.lock();
       writes = false;
       changed.notify_all();
@@ -80,6 +77,13 @@ struct BackgroundWriter::State {
 
 BackgroundWriter::BackgroundWriter(int fd) : state_(std::make_shared<State>()) {
   state_->fd = fd;
+  // The thread takes no signals. Their handlers belong to the event loop, and with `stty tostop` a write from the background would
+  // suspend the whole process group.
+  sigset_t all;
+  sigset_t before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_BLOCK, &all, &before);
+  const absl::Cleanup restore = [&] { pthread_sigmask(SIG_SETMASK, &before, nullptr); };
   std::thread([state = state_] { state->Run(); }).detach();
 }
 
