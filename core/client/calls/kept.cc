@@ -54,7 +54,8 @@ void Calls::SettleReads(const Pending& change) {
 void Calls::ForgetOldChanges() {
   uint64_t oldest = UINT64_MAX;
   for (const auto& [id, pending] : calls_) {
-    if (pending.command.kind() == v1::OPEN || IsReadByPath(pending.command.kind())) oldest = std::min(oldest, pending.first_id);
+    const v1::CommandKind kind = pending.command.kind();
+    if (kind == v1::OPEN || RoadOf(kind) == Road::kRead) oldest = std::min(oldest, pending.first_id);
   }
   std::erase_if(changed_, [oldest](const auto& change) { return change.second < oldest; });
   changed_kept_ = changed_.size();
@@ -79,7 +80,8 @@ void Calls::Keep(const Context& context, const Pending& pending, const v1::Outco
   const bool named = open || IsReadByPath(pending.command.kind());
   const auto is_changed = [&](Position instance) {
     const auto change = changed_.find(instance);
-    const bool before = named && change != changed_.end() && change->second >= pending.first_id;
+    const bool was_unknown = named || instance != pending.instance;  // SettleReads could not tell that this read concerns it.
+    const bool before = was_unknown && change != changed_.end() && change->second >= pending.first_id;
     return instance && (before || IsChanging(instance));
   };
   if (is_changed(named ? Position(outcome.instance()) : pending.instance) || is_changed(Position(outcome.acl_file()))) return;
