@@ -52,6 +52,16 @@ struct FakeCell {
       at[endpoint].status.mutable_configuration()->mutable_members()->RemoveLast();
     asked.push_back("h:3");
   }
+  void FillThird(uint64_t percent) {
+    third().set_state_bytes(percent << 20);
+    third().set_state_limit(100 << 20);
+  }
+  void DelayThird(Duration by) {
+    v1::MemberState& state = *at["h:1"].status.add_members();
+    state.set_id(3);
+    state.set_reached(true);
+    state.set_behind_ns(by);
+  }
   void EmptyThird(v1::Standing standing) {
     third().set_standing(standing);
     third().set_commit_index(0);
@@ -217,6 +227,11 @@ const BrokenCell kBrokenCells[] = {
      "files_not_used", "files_not_used", "", "BramahCertificateFilesRejected"},
     {"a disk is full", [](FakeCell& c) { c.third().set_lacks_room(true); }, "lacks_room", "", "out of disk space",
      "BramahReplicaNotReady BramahDiskNearlyFull"},
+    {"a cell has room", [](FakeCell& c) { c.FillThird(79); }, "", "", "", ""},
+    {"a cell is nearly full", [](FakeCell& c) { c.FillThird(80); }, "nearly_full", "", "", ""},
+    {"a cell is full", [](FakeCell& c) { c.FillThird(99); }, "cell_full", "", "", ""},
+    {"a follower is a little behind", [](FakeCell& c) { c.DelayThird(9 * kSecond); }, "", "", "", ""},
+    {"a follower falls behind", [](FakeCell& c) { c.DelayThird(10 * kSecond); }, "falls_behind", "", "", ""},
     {"a disk hangs",
      [](FakeCell& c) {
        c.at["h:3"].disk_busy = 60 * kSecond;

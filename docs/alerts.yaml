@@ -3,17 +3,26 @@ groups:
   - name: bramah
     rules:
       - alert: BramahNoMaster
-        # Covers every cell seen in the last day, because a cell with no running replica exports no metrics.
-        expr: group by (cell) (last_over_time(bramah_up[1d])) unless max by (cell) (bramah_is_master) == 1
+        # Covers every cell seen in the last day, because a cell with no running replica exports no metrics. A copy of a cell has
+        # its name, but another namespace or job.
+        expr: >-
+          group by (job, namespace, cell) (last_over_time(bramah_up[1d]))
+          unless max by (job, namespace, cell) (bramah_is_master) == 1
         for: 1m
         annotations:
           summary: Cell {{ $labels.cell }} has no master and is unavailable.
           description: Start replicas until a quorum is running. `bramah status` shows the sessions that delay a new master.
       - alert: BramahReplicaDown
-        expr: max by (cell, member) (bramah_member_silent_seconds) > 60
+        expr: max by (job, namespace, cell, member) (bramah_member_silent_seconds) > 60
         annotations:
           summary: Replica {{ $labels.member }} of cell {{ $labels.cell }} is not responding to the leader.
           description: Start the replica. If its disk is lost, see `bramah members replace`.
+      - alert: BramahReplicaBehind
+        expr: bramah_member_behind_seconds > 10 unless bramah_member_silent_seconds > 60
+        for: 2m
+        annotations:
+          summary: Replica {{ $labels.member }} of cell {{ $labels.cell }} is falling behind the master.
+          description: Check its disk and its network. Stop no other replica until it has caught up.
       - alert: BramahTargetDown
         # Keeps firing however long a whole cell is down.
         expr: up{job="bramah"} == 0
@@ -44,6 +53,17 @@ groups:
         annotations:
           summary: The disk of replica {{ $labels.replica }} of cell {{ $labels.cell }} is nearly full.
           description: Free disk space, but not in the data directory. A replica with a full disk waits and resumes automatically.
+      - alert: BramahCellNearlyFull
+        expr: max by (job, namespace, cell) (bramah_state_bytes / bramah_state_limit_bytes) > 0.8
+        for: 5m
+        annotations:
+          summary: The state of cell {{ $labels.cell }} is near its limit, at which no file can be created or enlarged.
+          description: Remove files. If `bramah status` shows a limit below 1 GiB, more room on the replicas' volumes raises it.
+      - alert: BramahClientCertificateEnds
+        expr: min by (job, namespace, cell, principal) (bramah_client_certificate_end_timestamp_seconds) > 0
+        annotations:
+          summary: The certificate of {{ $labels.principal }}, a client of cell {{ $labels.cell }}, is due for renewal.
+          description: Run `bramah cert principal CA {{ $labels.principal }} --out DIR --renew` and copy DIR to the client.
       - alert: BramahCertificateEnds
         expr: bramah_certificate_due_timestamp_seconds - time() < 0
         annotations:

@@ -162,8 +162,6 @@ void Node::OnMessage(ConnId conn, const Message& message) {
   Take(Deliver{conn, message, message.kind == MessageKind::kZkSegment ? UnixMilliseconds() : 0});
 }
 
-void Node::OnWritable(ConnId conn) { Feed(Writable{conn}); }
-
 void Node::OnDown(ConnId conn, CloseReason why) { Feed(ConnDown{conn, why, links_.refusal()}); }
 
 // ------------------------------------------------------------------------------------------------------------------ timers

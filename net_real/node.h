@@ -105,7 +105,6 @@ class Node : private LinksOwner {
 
   void OnUp(ConnId conn, const v1::Hello& hello) override;
   void OnRead() override { Look(); }
-  void OnWritable(ConnId conn) override;
   void OnDown(ConnId conn, CloseReason why) override;
 
   void CarryOut(Effects::Ref ref);

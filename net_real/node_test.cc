@@ -65,7 +65,6 @@ class ScriptedNode : public Node {
   std::vector<TimerId> fired;
   std::vector<bool> trusted;  // as the core was told
   Duration slept = 0;         // of the machine
-  int writable = 0;
   std::optional<v1::Farewell> refusal;  // of whoever connects
   std::vector<ConnId> guests;
 
@@ -83,8 +82,6 @@ class ScriptedNode : public Node {
       if (in->timer != TimerId::kCount) fired.push_back(in->timer);
     } else if (const auto* in = std::get_if<ClockRate>(&input)) {
       trusted.push_back(in->trusted);
-    } else if (std::holds_alternative<Writable>(input)) {
-      ++writable;
     }
     if (react != nullptr) react(input, out);
   }
@@ -402,17 +399,6 @@ TEST_F(NodeTest, AConnectionThatIsMadeDuringAPartitionCarriesNothing) {
   ASSERT_TRUE(Until([&] { return client_.down.size() == 1; }));
   EXPECT_EQ(client_.down[0], CloseReason::kUnreachable);
   EXPECT_TRUE(server_.up.empty() && client_.up.empty());
-}
-
-TEST_F(NodeTest, SaysWhenALongQueueHasDrained) {
-  Dial();
-  ASSERT_TRUE(Until([&] { return client_.up.size() == 1 && server_.up.size() == 1; }));
-  const std::string bulk(2 << 20, 'x');
-  server_.Do([&](Effects& out) { out.Send<v1::SnapshotChunk>(server_.up[0]).set_data(bulk); });
-  ASSERT_TRUE(Until([&] { return server_.writable == 1; }));
-  SendPing(server_, server_.up[0], 1);
-  ASSERT_TRUE(Until([&] { return client_.pings.size() == 1; }));
-  EXPECT_EQ(server_.writable, 1);
 }
 
 TEST_F(NodeTest, ArmingReplacesAndThePastFiresNext) {

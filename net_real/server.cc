@@ -23,6 +23,7 @@
 #include "net_real/disk/directory.h"
 #include "net_real/disk/file_watch.h"
 #include "net_real/disk/lane.h"
+#include "net_real/disk/room_gauge.h"
 #include "net_real/node.h"
 #include "net_real/policy/server_tls.h"
 #include "net_real/sasl/sasl_server.h"
@@ -131,8 +132,10 @@ class RealServer::Host : public Node {
       });
     }
     watch_.emplace(options_.directory, directory_.List());
-    watch_->Start([this](FileId file) { asio::post(io_, [this, file] { Fail(LostFile(file)); }); });
-    asio::post(io_, [this] { Start(); });
+    RoomGauge gauge(options_.directory);
+    asio::post(io_, [this, room = gauge.Measure()] { Start(room); });
+    const auto measure = [this, gauge]() mutable { asio::post(io_, [this, room = gauge.Measure()] { TellRoom(room); }); };
+    watch_->Start([this](FileId file) { asio::post(io_, [this, file] { Fail(LostFile(file)); }); }, measure);
     if (tls_.has_value()) LookAtCertificates();
     const auto work = asio::make_work_guard(io_);
     io_.run();
@@ -216,6 +219,7 @@ class RealServer::Host : public Node {
     ReplicaId successor;
     DismissIf([this, now, &successor](const TlsIdentity* peer, bool dialled) {
       if (peer != nullptr && tls_->IsBetterMaster(*peer, now)) successor = ReplicaId(peer->replica);
+      if (peer != nullptr) tls_->NoteClient(*peer, now, /*is_new=*/false);
       return peer == nullptr ? tls_->JudgePlaintext(dialled) : tls_->Judge(*peer, now);
     });
     if (zookeeper_.has_value()) zookeeper_->LookAtCertificates(now);
@@ -245,16 +249,29 @@ class RealServer::Host : public Node {
     metrics.plaintext_connections = tls_.has_value() ? tls_->plaintext_connections() : guests_;
     if (view.cell != nullptr) metrics.locks = view.cell->locked_count();
     if (view.cell != nullptr) metrics.lock_delays = view.cell->lock_delay_count();
+    if (view.cell != nullptr) {
+      const cell::LockTotals totals = view.cell->TotalsOfLocks();
+      metrics.lock_waiters = totals.waiters;
+      metrics.oldest_hold = totals.oldest_hold;
+    }
+    if (tls_.has_value()) metrics.due_clients = tls_->due_clients();
     metrics.tally = tally_;
+    metrics.reads = reads_.Collect();
+    metrics.writes = writes_.Collect();
     metrics.log_syncs = log_syncs_.Collect().histogram;
     metrics.failovers = failovers_.Collect().histogram;
     return metrics;
   }
 
-  void Start() {
+  void Start(uint64_t room) {
+    room_ = room;
     const Identity expect{options_.cell, ReplicaId(options_.id), 0, 0};
     const std::vector<FileInfo> files = directory_.List();
-    Feed(Boot{&expect, EntropySeed(), files, {EntropySeed(), EntropySeed()}, MachineStart(), directory_.VolumeBytes()});
+    Feed(Boot{&expect, EntropySeed(), files, {EntropySeed(), EntropySeed()}, MachineStart(), directory_.VolumeBytes(), room});
+  }
+
+  void TellRoom(uint64_t room) {
+    if (room != 0 && std::exchange(room_, room) != room) Feed(DiskRoom{room});
   }
 
   void Fail(Failure failure) {
@@ -339,6 +356,7 @@ class RealServer::Host : public Node {
       return refusal;
     }
     if (const TlsIdentity* const peer = PeerOf(conn); peer != nullptr && !peer->proxy.empty()) tls_->EnterProxy(conn, *peer);
+    if (const TlsIdentity* const peer = PeerOf(conn)) tls_->NoteClient(*peer, std::chrono::system_clock::now(), /*is_new=*/true);
     ++guests_;
     return std::nullopt;
   }
@@ -368,7 +386,10 @@ class RealServer::Host : public Node {
   void Encode(ConnId to, MessageKind kind, google::protobuf::Message* body, std::string* frame) override {
     if (kind == MessageKind::kStatusReply) Report(to, static_cast<v1::StatusReply*>(body));
     Node::Encode(to, kind, body, frame);
-    if (const auto* reply = Unwrapped({kind, body}).As<v1::Reply>()) ++tally_.answers[reply->outcome().code()];
+    const auto* const reply = Unwrapped({kind, body}).As<v1::Reply>();
+    if (reply == nullptr) return;
+    ++tally_.answers[reply->outcome().code()];
+    (reply->outcome().seq() == 0 ? reads_ : writes_).Observe(reply->took_ns());
   }
 
   // Adds what only the driver knows: why it has closed connections, and the state of its certificates.
@@ -425,12 +446,15 @@ class RealServer::Host : public Node {
   bool heard_chunk_ = false;  // the latest message of a leader was part of a snapshot
   v1::Hello hello_;
   Time log_asked_ = kNever;            // when the log was given what is in flight
+  uint64_t room_ = 0;                  // on the volume, as the core was told last
   uint64_t guests_ = 0;
   WarningLimiter warnings_;
   uint64_t proxy_messages_ = 0;  // received
   std::map<ConnId, uint64_t> events_wanted_;  // by status requests that have no response yet
   Tally tally_;
   prometheus::Histogram log_syncs_{kSyncSeconds};
+  Latencies reads_;
+  Latencies writes_;
   Time leader_heard_ = kNever;  // another leader, or this one, before it stepped down; kNever: none since this replica became master
   prometheus::Histogram failovers_{kFailoverSeconds};
   LoopQuestion<ReplicaMetrics> metrics_{io_, [this] { return Measure(); }};

@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::chrono::days kExpiryNotice(30);
 constexpr uint64_t kDiskHangsSeconds = 5;
+constexpr Duration kFarBehind = 10 * kSecond;
 
 void AddTlsProblems(const v1::StatusReply& reply, std::chrono::system_clock::time_point now, std::vector<CellProblem>& problems) {
   if (!reply.has_tls()) return;
@@ -29,6 +30,28 @@ void AddTlsProblems(const v1::StatusReply& reply, std::chrono::system_clock::tim
   if (tls.problem() == net_real::kOwnCertificateRevoked)
     return problems.push_back({"revoked", {replica + ": " + unused.cause, unused.remedy}});
   problems.push_back({"files_not_used", {replica + ": has not loaded its new files: " + unused.cause, unused.remedy}});
+}
+
+// A follower's limit counts too, because it may become the master.
+void AddSizeProblem(const v1::StatusReply& reply, std::vector<CellProblem>& problems) {
+  if (reply.state_limit() == 0 || reply.state_bytes() < reply.state_limit() / 10 * 8) return;
+  const bool is_full = reply.state_bytes() >= reply.state_limit() / 100 * 98;
+  problems.push_back({is_full ? "cell_full" : "nearly_full",
+                      {"replica " + std::to_string(reply.member()) + ": the cell is " + (is_full ? "full" : "nearly full") +
+                           ", with a state of " + MebibytesText(reply.state_bytes()) + " and a limit of " +
+                           MebibytesText(reply.state_limit()),
+                       "remove files, or give that replica more disk space if its limit is below 1 GiB"}});
+}
+
+// A member that does not answer is reported as unreachable.
+void AddLagProblems(const v1::StatusReply& leader, std::vector<CellProblem>& problems) {
+  for (const v1::MemberState& member : leader.members()) {
+    if (member.behind_ns() < kFarBehind || !member.reached() || member.unheard()) continue;
+    problems.push_back({"falls_behind",
+                        {"replica " + std::to_string(member.id()) + " is " +
+                             FormatDuration(member.behind_ns() / kSecond * kSecond) + " behind the master",
+                         "check its disk and its network, and stop no other replica until it has caught up"}});
+  }
 }
 
 ptrdiff_t CountVoters(const std::vector<v1::Member>& members) {
@@ -82,6 +105,8 @@ std::vector<CellProblem> StatusProblems(const CellSurvey& survey, std::chrono::s
                                std::to_string(counter.value()) + "s",
                            "check the disk, and stop the replica if it is the master"}});
     }
+    AddSizeProblem(replica.reply, problems);
+    AddLagProblems(replica.reply, problems);
     AddTlsProblems(replica.reply, now, problems);
   }
   return problems;

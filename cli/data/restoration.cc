@@ -22,10 +22,12 @@
 #include "cli/client/library.h"
 #include "cli/data/backup_file.h"
 #include "core/backup/backup.h"
+#include "core/storage/budget.h"
 #include "net_real/base/endpoint.h"
 #include "net_real/disk/access.h"
 #include "net_real/disk/directory.h"
 #include "net_real/disk/file_batch.h"
+#include "net_real/disk/room_gauge.h"
 #include "net_real/server_options.h"
 #include "nlohmann/json.hpp"
 #include "ui/terminal/json_text.h"
@@ -182,6 +184,18 @@ std::optional<Failure> TakeDirectory(const std::string& path, net_real::Director
   return std::nullopt;
 }
 
+// The directory need not exist yet.
+std::optional<Failure> RefuseWithoutRoom(const std::string& path, uint64_t state_bytes) {
+  std::error_code error;
+  const std::filesystem::path inside = std::filesystem::is_directory(path, error) ? path : path + "/..";
+  const uint64_t room = net_real::RoomGauge(std::filesystem::absolute(inside, error).lexically_normal()).Measure();
+  if (room == 0 || state_bytes <= storage::Budget(room).state_max()) return std::nullopt;
+  return Failure{net_real::kExitIo, "no_room",
+                 "a replica with a state of " + MebibytesText(state_bytes) + " cannot run in the " + MebibytesText(room) +
+                     " that are free at " + Escaped(path),
+                 "name a directory with at least five times the state free"};
+}
+
 std::optional<Failure> Make(const std::string& path, const std::vector<FileOp>& files, bool requires_tls) {
   net_real::Directory directory;
   if (auto failure = TakeDirectory(path, directory)) return failure;
@@ -218,6 +232,7 @@ int RunRestore(const Context& context, const RestoreArgs& args) {
   backup::Founder founder;
   if (auto failure = ChooseFounder(args, backup, founder)) return Report(context, *failure);
   if (auto failure = RefuseBesideLiveCell(context, backup, founder.cell)) return Report(context, *failure);
+  if (auto failure = RefuseWithoutRoom(args.directory, backup.cell.StoredBytes())) return Report(context, *failure);
   SetChosenSettings(args, backup.configuration);
   const v1::Configuration settings = backup.configuration;
   const std::string nodes = NodesText(backup);

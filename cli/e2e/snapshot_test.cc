@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cli/testing/test_servers.h"
+#include "cli/testing/test_volume.h"
 
 namespace bramah::cli {
 namespace {
@@ -91,6 +92,18 @@ TEST_F(SnapshotTest, WhatIsNoBackupIsSaidSo) {
     EXPECT_EQ(refused.err.find("bramah: no_backup: "), 0u) << refused.err;
   }
   EXPECT_EQ(Run({"snapshot", "info", File("none")}).code, 74);
+}
+
+TEST_F(SnapshotTest, ARestoreIsRefusedWhereTheStateLeavesNoRoomToRun) {
+  const SmallVolume volume(File("volume"), 1 << 20);
+  if (!volume.mounted()) GTEST_SKIP() << "run the test as root";
+  ASSERT_NO_FATAL_FAILURE(StartOne({}));
+  for (const std::string name : {"a", "b", "c"}) ASSERT_EQ(Run({"put", "/ls/local/" + name, std::string(100'000, 'x')}).code, 0);
+  ASSERT_EQ(Run({"snapshot", "save", File("one")}).code, 0);
+  const Finished refused =
+      Run({"snapshot", "restore", File("one"), "--cell=drill", "--listen=127.0.0.1:1", "--dir", File("volume/new")});
+  EXPECT_EQ(refused.err.find("bramah: no_room: "), 0U) << refused.err;
+  EXPECT_FALSE(std::filesystem::exists(File("volume/new")));
 }
 
 TEST_F(SnapshotTest, RestoringTouchesNoDirectoryThatIsAReplicas) {

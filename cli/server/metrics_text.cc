@@ -43,10 +43,16 @@ void AddState(const ReplicaMetrics& own, MetricList& list) {
   list.Gauge("bramah_commit_index", "Highest log index known to be committed").Value(status.commit_index());
   list.Gauge("bramah_applied_index", "Highest log index applied").Value(status.applied_index());
   list.Gauge("bramah_nodes", "Number of files and directories in the cell").Value(status.nodes());
+  list.Gauge("bramah_state_bytes", "Size of the cell's state").Value(status.state_bytes());
+  list.Gauge("bramah_state_limit_bytes", "Size of the state from which this replica, as master, refuses to add to it")
+      .Value(status.state_limit());
   list.Gauge("bramah_sessions", "Number of sessions in the cell").Value(status.sessions());
   list.Counter("bramah_overload_seconds_total", "Time in which clients have waited for this replica since it became master")
       .Value(static_cast<double>(CounterOf(status, "overload_ms")) / 1'000);
   list.Gauge("bramah_locks_held", "Number of nodes whose lock is held").Value(own.locks);
+  list.Gauge("bramah_lock_waiters", "Number of calls that wait for a lock").Value(own.lock_waiters);
+  list.Gauge("bramah_lock_oldest_hold_seconds", "Time for which the oldest hold of a lock has lasted, to within 10 s")
+      .Value(Seconds(own.oldest_hold));
   list.Gauge("bramah_lock_delays", "Number of lock-delays in effect after the loss of a holder").Value(own.lock_delays);
   list.Histogram("bramah_failover_duration_seconds",
                  "Time from the old master's last message until the new one serves; reported by the new master", own.failovers);
@@ -58,6 +64,11 @@ void AddState(const ReplicaMetrics& own, MetricList& list) {
   for (const v1::MemberState& member : status.members()) {
     if (!member.leads()) list.Value(Seconds(member.silent_ns()), {{"member", std::to_string(member.id())}});
   }
+  list.Gauge("bramah_member_behind_seconds",
+             "Age of the oldest committed entry that a member lacks; reported only by the leader");
+  for (const v1::MemberState& member : status.members()) {
+    if (!member.leads()) list.Value(Seconds(member.behind_ns()), {{"member", std::to_string(member.id())}});
+  }
 }
 
 void AddRequests(const ReplicaMetrics& own, MetricList& list) {
@@ -65,6 +76,9 @@ void AddRequests(const ReplicaMetrics& own, MetricList& list) {
   for (const auto& [kind, count] : own.tally.requests) list.Value(count, {{"kind", LabelOf(CommandKind_Name(kind))}});
   list.Counter("bramah_answers_total", "Responses sent, by result code");
   for (const auto& [code, count] : own.tally.answers) list.Value(count, {{"code", LabelOf(Code_Name(code))}});
+  list.Histogram("bramah_read_duration_seconds", "Time from the arrival of a read until its response", own.reads);
+  list.Histogram("bramah_write_duration_seconds", "Time from the arrival of a write or a lock call until its response",
+                 own.writes);
   list.Counter("bramah_keepalives_total", "KeepAlives received from clients").Value(own.tally.keepalives);
   list.Counter("bramah_requests_slowed_total", "Requests delayed by the per-principal rate limit")
       .Value(CounterOf(own.status, "requests_slowed"));
@@ -96,6 +110,9 @@ void AddConnections(const ReplicaMetrics& own, MetricList& list) {
       .Value(static_cast<double>(system_clock::to_time_t(validity.NoticeAt(net_real::kRenewalNotice))));
   list.Gauge("bramah_certificate_files_rejected", "1 if a new certificate file was rejected, or this replica is revoked")
       .Value(uint64_t{!status.tls().problem().empty()});
+  list.Gauge("bramah_client_certificate_end_timestamp_seconds",
+             "Expiry of each principal's certificate that is in use and due for renewal, in Unix time");
+  for (const auto& [principal, end] : own.due_clients) list.Value(static_cast<double>(end), {{"principal", OneLine(principal)}});
 }
 
 void AddZooKeeper(const v1::ZooKeeperState& state, MetricList& list) {

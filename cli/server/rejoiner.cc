@@ -54,6 +54,7 @@ std::optional<net_real::Failure> Rejoiner::Prepare(net_real::ServerOptions& opti
   options.listed = options.members;
   options.slot = slot_.number;
   options.id = IdInDirectory(directory_).value_or(options.id);
+  id_ = options.id;
   if (options.id != slot_.number) options.members.clear();
   if (options.tls.empty()) return std::nullopt;
   tls_ = std::make_shared<net_real::TlsDirectory>();
@@ -86,7 +87,7 @@ std::optional<net_real::Failure> Rejoiner::Overcome(net_real::Failure failure, u
 void Rejoiner::Look(net_real::RealServer& server, DaemonLog& log) {
   const std::optional<net_real::ReplicaMetrics> metrics = server.Measure(kSecond);
   if (!metrics.has_value()) return;
-  if (lacks_room_) MakeRoom(metrics->status, log);
+  if (NeedsRoom(metrics->status)) MakeRoom(metrics->status, log);
   if (metrics->has_master && metrics->status.standing() == v1::STANDING_MEMBER) return;
   const std::optional<v1::StatusReply> master = FindMaster();
   if (!master.has_value()) return;
@@ -97,23 +98,30 @@ void Rejoiner::Look(net_real::RealServer& server, DaemonLog& log) {
   });
 }
 
-// Until the successor votes, the former directory may hold acknowledged writes that few others have.
-void Rejoiner::MakeRoom(const v1::StatusReply& own, DaemonLog& log) {
-  // No file takes a third of the volume, so with that much free the replica lacks descriptors or memory.
+bool Rejoiner::NeedsRoom(const v1::StatusReply& own) const {
+  const bool is_cramped = own.state_bytes() > own.state_limit() / 4 * 3;
+  if ((!lacks_room_ && !is_cramped) || FormerDirectories(directory_).empty()) return false;
   const net_real::DiskMetrics disk = net_real::MeasureDisk(directory_);
+  // No file takes a third of the volume, so with that much free the replica lacks descriptors or memory. With five states free,
+  // it is not the volume that limits the state.
+  return (lacks_room_ && disk.free_bytes < disk.size_bytes / 3) || (is_cramped && disk.free_bytes < 5 * own.state_bytes());
+}
+
+// The former directory may hold acknowledged writes that few others have. Once the successor's membership is committed, a
+// majority has them without it. The master is asked, because a replica that has no room to start cannot tell.
+void Rejoiner::MakeRoom(const v1::StatusReply& own, DaemonLog& log) {
   const std::vector<std::string> former = FormerDirectories(directory_);
-  if (former.empty() || disk.free_bytes >= disk.size_bytes / 3) return;
-  const auto is_own_vote = [&own](const v1::Member& member) {
-    return member.id() == own.member() && member.seat() == v1::SEAT_VOTER;
-  };
-  const bool votes = own.standing() == v1::STANDING_MEMBER && own.configuration_committed() &&
-                     std::ranges::any_of(own.configuration().members(), is_own_vote);
+  if (former.empty()) return;
+  const v1::StatusReply master = own.phase() == "serving" ? own : FindMaster().value_or(v1::StatusReply());
+  const bool is_member =
+      master.configuration_committed() && std::ranges::count(master.configuration().members(), id_, &v1::Member::id) > 0;
   const std::string oldest = OneLine(former.front());
-  if (votes) RemoveReplicaFiles(former.front());
-  if (votes && FormerDirectories(directory_) != former) {
-    log.Write("deleted the replica's files in " + oldest + ", because its successor votes and needs the space");
+  if (is_member) RemoveReplicaFiles(former.front());
+  if (is_member && FormerDirectories(directory_) != former) {
+    log.Write("deleted the replica's files in " + oldest + ", because its successor is a member and needs the space");
   } else if (std::exchange(named_, oldest) != oldest) {
-    log.Write("the replica lacks the space that " + oldest + " takes; if the cell has a master, delete that directory");
+    log.Write("the replica needs the space that " + oldest +
+              " takes, and will delete its files when a master lists it as a member");
   }
 }
 
@@ -140,7 +148,7 @@ std::optional<v1::StatusReply> Rejoiner::FindMaster() const {
 
 std::optional<net_real::Failure> Rejoiner::BecomeSpare(net_real::ServerOptions& options) {
   const Change change = std::exchange(next_, std::nullopt).value_or(Change());
-  options.id = change.to;
+  options.id = id_ = change.to;
   options.members.clear();
   return change.to == change.from ? std::nullopt : SetAside(directory_, change.from, change.has_log);
 }

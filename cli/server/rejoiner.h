@@ -50,7 +50,9 @@ class Rejoiner {
   };
 
   void Look(net_real::RealServer& server, DaemonLog& log);
-  // The replica lacks room. Deletes the oldest former directory if the replica votes, and else names it in the log.
+  // Whether a former directory takes space that the replica lacks, or that limits its state.
+  bool NeedsRoom(const v1::StatusReply& own) const;
+  // Deletes the oldest former directory if the replica is a member, and else names it in the log.
   void MakeRoom(const v1::StatusReply& own, DaemonLog& log);
   std::vector<net_real::ReplicaStatus> Ask(const std::vector<std::string>& endpoints) const;
   std::optional<v1::StatusReply> FindMaster() const;
@@ -59,6 +61,7 @@ class Rejoiner {
   const std::string cell_;
   std::vector<std::string> others_;  // the endpoints of the other slots
   std::string directory_;
+  uint32_t id_ = 0;  // of the replica that runs on it
   std::shared_ptr<net_real::TlsDirectory> tls_;  // for the asking thread; null: there is no certificate
   std::atomic<bool> lacks_room_ = false;         // also while the replica starts, when it has no status
   std::string named_;                            // of the asking thread: the former directory that the log named last

@@ -90,7 +90,7 @@ bool Pace::Pass(Time now, ConnId conn, const v1::Request& request) {
     ++slowed_;
   }
   const uint64_t hash = HashOf(request);
-  owner.waiting.insert(hash);
+  owner.waiting.emplace(hash, request.id());
   bytes_ += bytes;
   owner.last_due = at_once ? kAtOnce : std::max(owner.last_due, due);
   waiting_.emplace(owner.last_due, Waiting{{conn, request}, bytes, hash, owner.account->second.paid_until - paid_before});
@@ -117,6 +117,12 @@ std::optional<Pace::Request> Pace::Next(Time now) {
   owners_.at(next.conn).waiting.erase(first->second.hash);
   waiting_.erase(first);
   return next;
+}
+
+void Pace::ListWaiting(ConnId conn, v1::Ping& list) const {
+  const auto owner = owners_.find(conn);
+  if (owner == owners_.end()) return;
+  for (const auto& [hash, id] : owner->second.waiting) list.add_waiting(id);
 }
 
 void Pace::Answered(Time now, ConnId conn, size_t bytes) {

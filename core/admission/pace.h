@@ -17,7 +17,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -51,6 +50,8 @@ class Pace {
   Time due() const { return waiting_.empty() ? kNever : waiting_.begin()->first; }
   // When the last waiting request goes on; kNever: nothing waits.
   Time last_due() const { return waiting_.empty() ? kNever : waiting_.rbegin()->first; }
+  // Adds the ids of the requests that wait on `conn`.
+  void ListWaiting(ConnId conn, v1::Ping& list) const;
   // `bytes` were answered on `conn`.
   void Answered(Time now, ConnId conn, size_t bytes);
 
@@ -78,7 +79,7 @@ class Pace {
   };
   struct Owner {
     std::map<std::string, Account>::iterator account;
-    std::set<uint64_t> waiting;  // hashes of its requests
+    std::map<uint64_t, uint64_t> waiting;  // the ids of its requests, by their hashes
     Time last_due = 0;           // After a refund, a new request could otherwise be due before an earlier one.
   };
   struct Waiting {

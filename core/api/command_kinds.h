@@ -76,6 +76,10 @@ inline v1::CommandKind ActOf(v1::CommandKind kind) { return Has(kind, Trait::kAt
 // Features that the cell needs to have for the command and its parts.
 uint64_t FeaturesFor(const v1::Command& command);
 
+// Whether it is a read of contents or of a list.
+inline bool MayHaveLongResponse(v1::CommandKind kind) {
+  return ActOf(kind) == v1::GET_CONTENTS || ActOf(kind) == v1::READ_DIR || kind == v1::GET_LOCKS || kind == v1::GET_SESSIONS;
+}
 inline Road RoadOf(v1::CommandKind kind) { return RowOf(kind).road; }
 inline bool IsReadByPath(v1::CommandKind kind) { return Has(kind, Trait::kAtPath) && RoadOf(kind) == Road::kRead; }
 

@@ -64,7 +64,7 @@ inline constexpr int kTimerCount = static_cast<int>(TimerId::kCount);
 // what is drawn from it may become known. `secret` is drawn from nothing that does, and nobody keeps it: a server makes secrets for
 // its cell with it, a client the nonces of its sessions. None: nonces follow from `seed`. `machine`: a name of the latest
 // start of the machine, which no other start of it has; 0: nobody knows. `volume_bytes`: the size of the file system that holds
-// a server's directory; 0: nobody knows.
+// a server's directory; 0: nobody knows. `room_bytes`: as in DiskRoom; 0: the whole volume.
 struct Boot {
   const Identity* expect = nullptr;
   uint64_t seed = 0;
@@ -72,6 +72,7 @@ struct Boot {
   MacKey secret;
   uint64_t machine = 0;
   uint64_t volume_bytes = 0;
+  uint64_t room_bytes = 0;
 };
 // The connection is usable and the peer said `peer`. Ids of dialled connections are the node's own choice (odd), ids of accepted
 // ones the driver's (even). `proven`: who the peer is; null: nothing proves it. `zookeeper`: it came to the ZooKeeper port, so
@@ -89,9 +90,9 @@ struct ConnDown {
   CloseReason why = CloseReason::kPeerClosed;
   const v1::Farewell* refusal = nullptr;
 };
-// The queue of a slow peer fell below its low-water mark.
-struct Writable {
-  ConnId conn;
+// The size of a server's own files plus the free space on their volume, whenever that has changed.
+struct DiskRoom {
+  uint64_t bytes = 0;
 };
 // `date_ms`: with a ZkSegment, the Unix time in milliseconds. Znodes record it, and only their TTLs run by it.
 struct Deliver {
@@ -141,9 +142,9 @@ struct ClockRate {
 struct TransferLeadership {
   ReplicaId successor = ReplicaId();
 };
-using Input =
-    std::variant<Boot, ConnUp, ConnDown, Writable, Deliver, TimerFired, DiskDone, DiskFailed, Call, ClockRate, TransferLeadership>;
-static_assert(std::is_trivially_copyable_v<Input> && sizeof(Input) <= 72);
+using Input = std::variant<Boot, ConnUp, ConnDown, DiskRoom, Deliver, TimerFired, DiskDone, DiskFailed, Call, ClockRate,
+                           TransferLeadership>;
+static_assert(std::is_trivially_copyable_v<Input> && sizeof(Input) <= 80);
 
 class Effects;  // core/api/effects.h
 

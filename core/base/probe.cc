@@ -111,6 +111,9 @@
   X(kKeepAliveQueued, "a proxy told a client that its KeepAlive waits in a queue") \
   X(kWaitDenied, "a wait for a lock ended because its principal had lost the right to write") \
   X(kSubscriptionDenied, "a subscription ended because its principal had lost the right to read") \
+  X(kRequestAwaitsWindow, "a client held a request back because many of its bytes were unanswered") \
+  X(kResponseAwaitsWindow, "a read waited because its client had not taken the earlier responses yet") \
+  X(kWritesPacedForMember, "a master limited the rate of large writes for a member that was behind") \
   /* The end of the list. */
 
 namespace bramah {

@@ -43,6 +43,14 @@ struct Limits {
   uint32_t results_per_session_max = 1'024;  // commands in flight: seq < first_outstanding + this
 };
 
+// About what the command adds to its session in a snapshot: a handle, and its result.
+uint64_t SessionGrowthOf(const v1::Command& command);
+
+struct LockTotals {
+  uint64_t waiters = 0;
+  Duration oldest_hold = 0;  // as of the latest entry
+};
+
 // A queued Acquire that was decided by somebody else's command.
 struct Decision {
   enum Kind : uint8_t { kGranted, kHandleInvalid, kDenied };
@@ -142,6 +150,14 @@ class Cell {
   bool WouldQueue(const v1::Command& command) const;
   // About how many bytes a snapshot takes for all nodes and znodes.
   uint64_t StoredBytes() const;
+  // The part of it that belongs to sessions.
+  uint64_t SessionBytes() const { return sessions_.stored_bytes(); }
+  // How many more bytes of names and contents the limit allows.
+  uint64_t BytesLeft() const;
+  // Whether the command was executed before, or never will be.
+  bool HasSettled(const v1::Command& command) const;
+  // It visits every lock.
+  LockTotals TotalsOfLocks() const;
   // Whether a client's command that was not executed yet would add more than `room` to that, if it succeeded now.
   bool WouldGrowBeyond(uint64_t room, const v1::Command& command) const;
   // Whether the session's client keeps answers; false if there is no such session.
@@ -296,7 +312,6 @@ class Cell {
   void ApplyZooKeeper(Entry& entry);
   const zk::Session* FindZkSession(SessionId id) const { return zookeeper_ ? zookeeper_->sessions().Find(id) : nullptr; }
   // What the quotas leave, of those that both kinds of client share.
-  uint64_t BytesLeft() const;
   uint64_t SessionsLeft() const;
 
   // Sessions.

@@ -1,10 +1,7 @@
 // GET_LOCKS: who holds which lock, and who waits for it.
 #include <algorithm>
-#include <functional>
 #include <string>
 #include <string_view>
-#include <utility>
-#include <vector>
 
 #include "core/api/path.h"
 #include "core/cell/cell.h"
@@ -41,23 +38,35 @@ void Cell::ListLocks(const v1::Command& question, Time now, v1::Outcome& outcome
   if (session == nullptr) return outcome.set_code(v1::SESSION_EXPIRED);
   if (!Knows(v1::FEATURE_READS)) return outcome.set_code(v1::UNSUPPORTED);
   if (!IsCellPath(question.path())) return outcome.set_code(FaultOfPath(question.path()));
-  std::vector<std::string_view> paths;
-  const auto add = [&](std::string_view path) {
-    if (path > question.after() && (path == question.path() || IsBelow(path, question.path()))) paths.push_back(path);
-  };
-  for (const Position instance : tree_.locked()) add(tree_.Find(instance)->path.view());
-  for (const auto& [path, delay] : delays_.table()) add(path);
-  std::make_heap(paths.begin(), paths.end(), std::greater());
+  const std::string& first = std::max(question.after(), question.path());
+  auto locked = tree_.locked().lower_bound(first);
+  auto delayed = delays_.table().lower_bound(first);
   size_t bytes = 0;
-  for (std::string_view previous; !paths.empty(); paths.pop_back()) {
-    std::pop_heap(paths.begin(), paths.end(), std::greater());
-    const std::string_view path = paths.back();
-    if (std::exchange(previous, path) == path || !Allows(NearestTo(tree_, path).acl->names.read, *session)) continue;
+  while (locked != tree_.locked().end() || delayed != delays_.table().end()) {
+    const bool is_locked =
+        delayed == delays_.table().end() || (locked != tree_.locked().end() && locked->first <= delayed->first);
+    const std::string_view path = is_locked ? locked->first : delayed->first;
+    if (is_locked) ++locked;
+    if (delayed != delays_.table().end() && delayed->first == path) ++delayed;
+    if (!path.starts_with(question.path())) return;
+    if (path == question.after() || (path != question.path() && !IsBelow(path, question.path()))) continue;
+    if (!Allows(NearestTo(tree_, path).acl->names.read, *session)) continue;
     if (static_cast<size_t>(outcome.locks_size()) == kLocksPerPage || bytes >= kLockPageBytes) return outcome.set_more(true);
     v1::LockStatus& status = *outcome.add_locks();
     DescribeLock(path, now, status);
     bytes += status.ByteSizeLong();
   }
+}
+
+LockTotals Cell::TotalsOfLocks() const {
+  LockTotals totals;
+  for (const lock::Node* const node : Contested()) totals.waiters += node->lock.waiters().size();
+  for (const auto& [path, instance] : tree_.locked()) {
+    for (const auto& [owner, hold] : tree_.Find(instance)->lock.holders()) {
+      if (hold.granted_at != 0) totals.oldest_hold = std::max(totals.oldest_hold, time_ - hold.granted_at);
+    }
+  }
+  return totals;
 }
 
 void Cell::DescribeLock(std::string_view path, Time now, v1::LockStatus& status) const {

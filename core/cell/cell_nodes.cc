@@ -374,7 +374,7 @@ void Cell::Write(Entry& entry, lock::Node& node, std::string_view contents) {
 }
 
 void Cell::SetAcl(Entry& entry, lock::Node& node) {
-  node.acl = Changed(node.acl, entry.command);
+  tree_.SetAcl(node, Changed(node.acl, entry.command));
   ++node.acl_generation;
   tree_.Refresh(node);
   entry.applied.acl_changes.push_back({std::string(node.path.view())});

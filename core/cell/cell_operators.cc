@@ -59,7 +59,7 @@ void Cell::NameOperators(Entry& entry) {
   tree_.Create(directory, time_, tree_.root(), BaseName(lock::kAclDirectory), kind, "", closed);
   tree_.Create(entry.position, time_, directory, operators, lock::NodeKind(), list, closed);
   lock::Node& root = *tree_.Find(tree_.root());
-  root.acl = lock::AclPtr(lock::Acl({everyone, everyone, operators}));
+  tree_.SetAcl(root, lock::AclPtr(lock::Acl({everyone, everyone, operators})));
   tree_.Refresh(root);
 }
 

@@ -316,7 +316,7 @@ std::optional<AccessView> Cell::AccessTo(SessionId session, Position instance) c
 
 std::vector<LockView> Cell::HeldLocks() const {
   std::vector<LockView> locks;
-  for (const Position instance : tree_.locked()) {
+  for (const auto& [path, instance] : tree_.locked()) {
     LockView lock = ViewOf(*tree_.Find(instance));
     if (lock.permits == 1 || lock.mode != v1::EXCLUSIVE) {
       locks.push_back(std::move(lock));

@@ -78,7 +78,8 @@ void Cell::NoteIfList(const lock::Node& node, Entry& entry) {
 // A lock that has a waiter is held, or within a lock-delay.
 std::vector<const lock::Node*> Cell::Contested() const {
   std::vector<const lock::Node*> nodes;
-  for (const Position instance : tree_.locked()) nodes.push_back(tree_.Find(instance));
+  for (const auto& [path, instance] : tree_.locked()) nodes.push_back(tree_.Find(instance));
+  std::ranges::sort(nodes, {}, &lock::Node::instance);
   for (const auto& [path, delay] : delays_.table()) {
     const lock::Node* const node = tree_.Resolve(path);
     if (node != nullptr && !node->locked) nodes.push_back(node);

@@ -35,6 +35,11 @@ bool EndsSession(v1::CommandKind kind) { return kind == v1::END_SESSION || kind 
 
 }  // namespace
 
+bool Cell::HasSettled(const v1::Command& command) const {
+  const session::Session* const session = sessions_.Find(SessionId(command.session()));
+  return session == nullptr || IsSettled(*session, command);
+}
+
 bool Cell::WouldGrowBeyond(uint64_t room, const v1::Command& command) const {
   if (room > uint64_t{2} * kRequestLengthMax) return false;  // more than any command adds
   const session::Session* const session = sessions_.Find(SessionId(command.session()));
@@ -47,7 +52,18 @@ bool Cell::WouldGrowBeyond(uint64_t room, const v1::Command& command) const {
     const bool creates = !on_handle && ActOf(change.kind()) != v1::DELETE && (change.kind() == v1::CREATE || MayCreate(change));
     return sum + (creates ? zk::kStoredNodeBytes + BaseName(change.path()).size() + change.contents().size() : 0);
   };
-  const auto exceeds = [&](const auto& parts) { return std::accumulate(parts.begin(), parts.end(), uint64_t{0}, growth_of) > room; };
+  // Only removals count against that: of two batches that remove a node, one fails.
+  const auto freed_by = [&](uint64_t sum, const v1::Command& change) -> uint64_t {
+    if (ActOf(change.kind()) != v1::DELETE) return sum;
+    const bool on_handle = Has(change.kind(), Trait::kOnHandle);
+    if (on_handle ? HandleOf(*session, change) == nullptr : !IsCellPath(change.path())) return sum;
+    const lock::Node* const node = on_handle ? NodeOf(*session, change) : tree_.Resolve(change.path());
+    return node == nullptr ? sum : sum + zk::kStoredNodeBytes + node->contents.size();
+  };
+  const auto exceeds = [&](const auto& parts) {
+    const auto total = [&parts](const auto& add) { return std::accumulate(parts.begin(), parts.end(), uint64_t{0}, add); };
+    return total(growth_of) > room + total(freed_by);
+  };
   return growth_of(0, command) > room || exceeds(command.parts()) || exceeds(command.otherwise());
 }
 

@@ -14,16 +14,6 @@ void Cell::ApplyZooKeeper(Entry& entry) {
   zookeeper_->Apply(entry.position, SessionId(entry.command.session()), entry.command.contents(), room, entry.applied.zookeeper);
 }
 
-uint64_t Cell::BytesLeft() const {
-  const uint64_t used = tree_.bytes() + (zookeeper_ ? zookeeper_->tree().bytes() : 0);
-  return limits_->bytes_max - std::min(limits_->bytes_max, used);
-}
-
-uint64_t Cell::StoredBytes() const {
-  const uint64_t znodes = zookeeper_ ? zookeeper_->tree().bytes() + zk::kStoredNodeBytes * zookeeper_->tree().nodes().size() : 0;
-  return tree_.bytes() + zk::kStoredNodeBytes * node_count() + znodes;
-}
-
 uint64_t Cell::SessionsLeft() const {
   const uint64_t used = sessions_.size() + (zookeeper_ ? zookeeper_->sessions().size() : 0);
   return limits_->sessions_max - std::min<uint64_t>(limits_->sessions_max, used);

@@ -238,7 +238,7 @@ bool Cell::LoadNode(ByteReader& in, const std::vector<lock::AclPtr>& acls, size_
   node->content_generation = content_generation;
   node->content_changed = content_changed;
   node->changed_at = changed_at;
-  node->acl = acls[acl];
+  tree_.SetAcl(*node, acls[acl]);
   node->acl_generation = acl_generation;
   node->lock = std::move(lock);
   tree_.Refresh(*node);

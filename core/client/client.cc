@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <set>
 #include <variant>
 
 #include "core/api/path.h"
@@ -19,6 +20,9 @@ namespace {
 
 // Items taken from one KeepAliveReply; what is left over is not acknowledged, so the master repeats it.
 constexpr int kItemsPerReply = 256;
+
+// Marks the number of a Ping that asks which requests wait.
+constexpr uint64_t kInquiry = uint64_t{1} << 62;
 
 // These come in large numbers, and what is due is the same after the last one of an instant as after each.
 bool IsCallOrReply(const Input& input) {
@@ -46,12 +50,13 @@ struct Client::State {
   void On(const Call& call, Effects& out);
   void On(const TimerFired& fired, Effects& out);
   void On(const ClockRate& rate, Effects& out);
-  void On(const Writable&, Effects&) {}
+  void On(const DiskRoom&, Effects& out) { Malformed(out); }
   void On(const DiskDone&, Effects& out) { Malformed(out); }
   void On(const DiskFailed&, Effects& out) { Malformed(out); }
   void On(const TransferLeadership&, Effects& out) { Malformed(out); }
 
   // Messages of the present stream.
+  void OnPing(const v1::Ping& ping, Effects& out);
   void OnCreateReply(const v1::CreateSessionReply& reply, Effects& out);
   void OnKeepAliveReply(const v1::KeepAliveReply& reply, Effects& out);
   void OnReply(const v1::Reply& reply, Effects& out);
@@ -80,6 +85,7 @@ struct Client::State {
     return calls.listens() || stale.wanted() ? Connection::Need::kNews : Connection::Need::kLease;
   }
   void RunDue(Effects& out);
+  void InquireIfOverdue(Effects& out);
   void EndIfIdle(Effects& out);
   Time IdleEndAt() const;
   void AskForCache(Effects& out);
@@ -94,7 +100,7 @@ struct Client::State {
   CoreEvent& Tell(CoreEvent::Kind kind, Effects& out);
   Context Here(Effects& out) {
     const v1::Code without = connection.mixed() ? v1::MIXED_CELLS : v1::NO_SESSION;
-    return {now, connection.up(), session.id(), session.epoch(), state(), now < CacheEnd(), out, without};
+    return {now, connection.up(), session.id(), session.epoch(), state(), now < CacheEnd(), out, without, inquiries};
   }
   // The session's, but that it is not safe while any lock is in doubt.
   SessionState state() const {
@@ -109,6 +115,7 @@ struct Client::State {
   bool acquires = false;  // an ACQUIRE was called, and the master has owed some answer ever since
   Connection connection;
   ConnId introduced;  // the latest stream on which everything was asked again
+  uint64_t inquiries = 0;
   Session session;
   Calls calls;
   CacheLease cache_lease;
@@ -186,13 +193,24 @@ void Client::State::RunDue(Effects& out) {
   calls.AdvanceReads(Here(out));
   EndIfIdle(out);
   if (!connection.up() && calls.needs_replica()) connection.SkipProxies();
-  connection.AllowForSending(calls.sending_time());
+  const bool transfers_much = calls.transfers_much() || stale.wanted();
+  connection.AllowForTransfer(transfers_much ? std::max(session.lease_length() / 4, 2 * config->stall) : 0);
   connection.Run(now, session, NeedOfStream(), out);
-  if (connection.up()) stale.Retry(now, connection.up(), out);
   const bool repeated = session.Transmit(now, connection.up(), out);
   SOMETIMES(out.probes(), kClientResent, repeated);
-  if (connection.up()) calls.Retry(Here(out));
   if (now >= AskForCacheAt()) AskForCache(out);
+  if (!connection.up()) return;
+  InquireIfOverdue(out);
+  calls.SendWaiting(Here(out));
+}
+
+// A copy of a request that only has to wait would add to the load that it waits for [D-129].
+void Client::State::InquireIfOverdue(Effects& out) {
+  const bool of_stale = stale.AnyOverdue(now, inquiries + 1);
+  if (!calls.AnyOverdue(now) && !of_stale) return;
+  v1::Ping& ping = out.Send<v1::Ping>(connection.up());
+  ping.set_number(kInquiry | ++inquiries);
+  ping.set_inquires(true);
 }
 
 void Client::State::AskForCache(Effects& out) {
@@ -321,11 +339,7 @@ void Client::State::On(const Deliver& deliver, Effects& out) {
   }
   const Message& message = deliver.message;
   if (message.body == nullptr) return Malformed(out);
-  if (const auto* ping = message.As<v1::Ping>()) {
-    connection.OnPing(*ping, out);
-    if (!ping->reply()) return;
-    return cache_lease.Answered(ping->number(), ping->cache_ns(), session.rho_ppm(), now + config->retry_min);
-  }
+  if (const auto* ping = message.As<v1::Ping>()) return OnPing(*ping, out);
   if (const auto* farewell = message.As<v1::Farewell>()) return connection.OnFarewell(now, *farewell, out);
   if (const auto* created = message.As<v1::CreateSessionReply>()) return OnCreateReply(*created, out);
   if (const auto* kept = message.As<v1::KeepAliveReply>()) return OnKeepAliveReply(*kept, out);
@@ -400,6 +414,18 @@ void Client::State::AnswerOpening(v1::Code code, Effects& out) {
 
 // ------------------------------------------------------------------------------------------------------------------ messages
 
+void Client::State::OnPing(const v1::Ping& ping, Effects& out) {
+  connection.OnPing(ping, out);
+  if (!ping.reply()) return;
+  if ((ping.number() & kInquiry) == 0) {
+    return cache_lease.Answered(ping.number(), ping.cache_ns(), session.rho_ppm(), now + config->retry_min);
+  }
+  const uint64_t inquiry = std::min(ping.number() ^ kInquiry, inquiries);
+  const std::set<uint64_t> waiting(ping.waiting().begin(), ping.waiting().end());
+  stale.ResendLost(connection.up(), inquiry, waiting, out);
+  calls.ResendLost(Here(out), inquiry, waiting);
+}
+
 void Client::State::OnCreateReply(const v1::CreateSessionReply& reply, Effects& out) {
   const SessionState before = session.state();
   const bool serves = session.creating() && reply.code() == v1::OK;
@@ -471,6 +497,7 @@ void Client::State::OnReply(const v1::Reply& reply, Effects& out) {
   stale.Saw(reply.applied_index());
   if (outcome.code() == v1::NOT_MASTER) return connection.NotMaster(now, reply.located(), out);
   if (!session.alive() || !calls.Waits(reply.id())) return;
+  calls.OnAnswered(now, reply.id(), reply.crowded());
   // What an earlier master saw may be older than what was missed since.
   if (calls.IsLook(reply.id()) && epoch < session.epoch()) return;
   switch (outcome.code()) {

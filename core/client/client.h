@@ -69,6 +69,7 @@
 
 #include "core/api/effects.h"
 #include "core/api/step.h"
+#include "core/base/byte_window.h"
 
 namespace bramah::client {
 
@@ -84,7 +85,7 @@ struct ClientConfig {
   bool cache_handles = false;
   Duration idle_end = 60 * kSecond;    // a session without handles and calls is ended after so long [D-57]; 0: never
   Duration grace = 45 * kSecond;       // jeopardy lasts at most this long [Chubby §2.8]
-  Duration keepalive_retry = 1 * kSecond;  // retransmission of an unanswered KeepAlive while it is overdue, and of calls
+  Duration keepalive_retry = 1 * kSecond;  // repeats a KeepAlive that is overdue, and asks whether unanswered calls were lost
   Duration stall = 2 * kSecond;        // no byte for this long, although asked: the stream is abandoned
   Duration retry_min = 50 * kMillisecond;  // back-off between attempts to reach a master, doubling
   Duration retry_max = 500 * kMillisecond;
@@ -99,6 +100,8 @@ struct ClientConfig {
   std::vector<std::string> proxies = {};
   // Wait longer for a master that is slow to accept, and ping as rarely as it asks [D-106].
   bool backs_off = true;
+  // The most bytes of requests that are unanswered, but for the last one. Further requests wait [D-129].
+  uint64_t window_bytes = ByteWindow::kLimitMax;
 };
 
 // Shortens the timers of `config` so that a client with leases of this length finds a new master in time. From 8 s on the

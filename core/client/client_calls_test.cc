@@ -150,23 +150,6 @@ TEST(ClientCalls, UnansweredCallsAreSentAgainUnchangedUntilAnswered) {
   EXPECT_EQ(h.Requests(v1::SET_CONTENTS).size(), 3u);
 }
 
-TEST(ClientCalls, AWriteIsSentAgainOnlyWhenTheAnswersToEarlierOnesHaveStopped) {
-  for (const bool answers_earlier : {true, false}) {
-    Harness h;
-    h.OpenSession();
-    const HandleId a = h.OpenHandle("/a");
-    const HandleId b = h.OpenHandle("/b");
-    h.Call(v1::SET_CONTENTS, a);
-    h.Call(v1::SET_CONTENTS, b);
-    h.Run(900 * kMillisecond);
-    h.Reply(h.Requests(v1::SET_CONTENTS)[answers_earlier ? 0 : 1], v1::OK);
-    h.Run(490 * kMillisecond);
-    EXPECT_EQ(h.Requests(v1::SET_CONTENTS).size(), answers_earlier ? 2u : 3u);
-    h.Run(20 * kMillisecond);
-    EXPECT_EQ(h.Requests(v1::SET_CONTENTS).size(), 3u);
-  }
-}
-
 TEST(ClientCalls, AWrongEpochIsAdoptedAndEverythingSentAgainInIt) {
   Harness h;
   h.OpenSession();
@@ -300,7 +283,7 @@ TEST(ClientStep, TakesAnyInputInAnyState) {
   step(TimerFired{static_cast<TimerId>(200)});
   step(ConnUp{ConnId(3), nullptr});
   step(ConnDown{ConnId(3), CloseReason::kStalled});
-  step(Writable{ConnId(1)});
+  step(DiskRoom{1});
   EXPECT_TRUE(step(DiskDone{Lane::kLog, 1, {}}).Reached(PROBE(kMalformedMessage)));
   EXPECT_TRUE(step(DiskFailed{Lane::kLog, 1, 0, DiskError::kSyncIo}).Reached(PROBE(kMalformedMessage)));
   step(Call{CallId(1), nullptr});

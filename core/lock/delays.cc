@@ -16,6 +16,8 @@ uint64_t HashDelay(std::string_view path, const Delay& delay) {
   return hash;
 }
 
+uint64_t StoredBytesOfDelay(std::string_view path, const Delay& delay) { return path.size() + 20 + 16 * delay.lost.size(); }
+
 // REQUIRES: something is pending.
 Time Earliest(const Delay& delay) {
   Time earliest = delay.exclusive == 0 ? kNever : delay.exclusive;
@@ -89,6 +91,7 @@ void Delays::Set(std::string_view path, const Delay& delay) {
   if (it->second.pending()) {
     ends_.erase({Earliest(it->second), it->first});
     digest_ -= HashDelay(path, it->second);
+    stored_bytes_ -= StoredBytesOfDelay(path, it->second);
   }
   if (!delay.pending()) {
     table_.erase(it);
@@ -97,6 +100,7 @@ void Delays::Set(std::string_view path, const Delay& delay) {
   it->second = delay;
   ends_.emplace(Earliest(delay), it->first);
   digest_ += HashDelay(path, delay);
+  stored_bytes_ += StoredBytesOfDelay(path, delay);
 }
 
 uint64_t Delays::DigestSlow() const {

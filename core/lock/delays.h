@@ -58,6 +58,8 @@ class Delays {
   // For loading a snapshot. False if `path` does not follow the last one, nothing is pending for it, or permits do not rise.
   bool Append(std::string_view path, const Delay& delay);
 
+  // What they take in a snapshot.
+  uint64_t stored_bytes() const { return stored_bytes_; }
   uint64_t digest() const { return digest_; }
   uint64_t DigestSlow() const;
 
@@ -67,6 +69,7 @@ class Delays {
 
   Table table_;
   absl::btree_set<std::pair<Time, std::string>> ends_;  // of each name the earliest of its parts
+  uint64_t stored_bytes_ = 0;
   uint64_t digest_ = 0;
 };
 

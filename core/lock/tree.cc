@@ -37,6 +37,8 @@ Blob Joined(std::string_view directory, std::string_view name) {
 
 std::string_view NameOf(const Node& node) { return node.path.view().substr(node.path.view().rfind('/') + 1); }
 
+uint64_t StoredBytesOf(const AclNames& names) { return 12 + names.read.size() + names.write.size() + names.change.size(); }
+
 }  // namespace
 
 const NodeExtras& Node::Extras() const {
@@ -82,6 +84,18 @@ void Tree::SetContents(Node& node, std::string_view bytes, Position now, Time at
   node.changed_at = at;
 }
 
+void Tree::SetAcl(Node& node, AclPtr acl) {
+  if (acl_users_[acl->digest]++ == 0) acl_bytes_ += StoredBytesOf(acl->names);
+  if (node.acl) ReleaseAcl(*node.acl);
+  node.acl = std::move(acl);
+}
+
+void Tree::ReleaseAcl(const Acl& acl) {
+  if (--acl_users_.at(acl.digest) > 0) return;
+  acl_users_.erase(acl.digest);
+  acl_bytes_ -= StoredBytesOf(acl.names);
+}
+
 Tree::Tree(Position root) : root_(root) {
   Node made;
   made.instance = root;
@@ -90,7 +104,7 @@ Tree::Tree(Position root) : root_(root) {
   node.path = Blob("/");
   node.directory = true;
   const std::string everyone(kEveryone);
-  node.acl = AclPtr(Acl({everyone, everyone, everyone}));
+  SetAcl(node, AclPtr(Acl({everyone, everyone, everyone})));
   SetContents(node, {}, root, 0);
   Refresh(node);
 }
@@ -149,7 +163,7 @@ Node& Tree::Restore(Position instance, Position parent, std::string_view name, c
     node.MutableExtras().owner = kind.owner;
     owned_[kind.owner].insert(instance);
   }
-  node.acl = std::move(acl);
+  SetAcl(node, std::move(acl));
   bytes_ += name.size();
   SetContents(node, contents, instance, 0);
   return node;
@@ -171,7 +185,8 @@ void Tree::Remove(Position instance, Position now) {
   Disown(*node);
   digest_ -= node->digest;
   bytes_ -= node->contents.size() + NameOf(*node).size();
-  locked_.erase(instance);
+  locked_.erase(node->path.view());
+  ReleaseAcl(*node->acl);
   nodes_.Remove(instance);
 }
 
@@ -183,9 +198,9 @@ void Tree::Refresh(Node& node) {
   if (locked == node.locked) return;
   node.locked = locked;
   if (locked) {
-    locked_.insert(node.instance);
+    locked_.emplace(node.path.view(), node.instance);
   } else {
-    locked_.erase(node.instance);
+    locked_.erase(node.path.view());
   }
 }
 

@@ -48,7 +48,7 @@ struct Node {
   Time changed_at = 0;              // cluster time of that entry [L6]
   Blob contents;                    // none if !HasContents()
   uint64_t checksum = 0;            // Hash64(contents) [D-52]
-  AclPtr acl;                       // never null
+  AclPtr acl;                       // never null; set by Tree
   uint64_t acl_generation = 1;      // +1 whenever the names are set [D-45, C-12]
   LockState lock;
   Box<NodeExtras> extras;  // none if all in it would be nothing
@@ -103,6 +103,7 @@ class Tree {
   Node& TouchChildren(Position parent, Position now);
   // By entry `now`, at cluster time `at`.
   void SetContents(Node& node, std::string_view bytes, Position now, Time at);
+  void SetAcl(Node& node, AclPtr acl);
   // To be called after every change of `node` (not of its children or references): accounts for it in digest and locked().
   void Refresh(Node& node);
 
@@ -113,13 +114,15 @@ class Tree {
   bool VisitNext(Visit&& visit) {
     return nodes_.VisitNext(visit);
   }
-  // The nodes whose lock is held.
-  const absl::btree_set<Position>& locked() const { return locked_; }
+  // The nodes whose lock is held, by path. The keys are the nodes' own paths, not copies.
+  const absl::btree_map<std::string_view, Position>& locked() const { return locked_; }
   // The nodes that a session owns.
   const absl::btree_set<Position>& OwnedBy(SessionId session) const;
 
   // Of the last components of all names, and of all contents.
   uint64_t bytes() const { return bytes_; }
+  // What a snapshot takes for the ACL names. It has each set of three once.
+  uint64_t acl_bytes() const { return acl_bytes_; }
 
   uint64_t digest() const { return digest_; }
   uint64_t DigestSlow() const;
@@ -127,11 +130,14 @@ class Tree {
  private:
   const Node* Walk(std::string_view path) const;
   void Disown(const Node& node);
+  void ReleaseAcl(const Acl& acl);
 
   Position root_;
   uint64_t bytes_ = 0;
   Nodes nodes_;
-  absl::btree_set<Position> locked_;
+  absl::btree_map<std::string_view, Position> locked_;
+  absl::btree_map<uint64_t, uint64_t> acl_users_;  // by the digest of the names, how many nodes have them
+  uint64_t acl_bytes_ = 0;
   absl::btree_map<SessionId, absl::btree_set<Position>> owned_;  // no empty sets
   uint64_t digest_ = 0;
   // What Resolve found last, by a hash of the path. A hint counts only if its node still has that path, so none is ever removed.

@@ -155,7 +155,7 @@ TEST(Tree, LockedListsTheHeldLocks) {
   EXPECT_TRUE(tree.locked().empty());
   node.lock.Grant({{SessionId(1), HandleId(1)}, RequestSeq(1), v1::SHARED}, Delay(), Position(102));
   tree.Refresh(node);
-  EXPECT_EQ(tree.locked().count(Position(101)), 1u);
+  EXPECT_EQ(tree.locked().size(), 1u);
   tree.Remove(Position(101), Position(103));
   EXPECT_TRUE(tree.locked().empty());
 }

@@ -1,6 +1,7 @@
 #include "core/proxy/proxy.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 
 #include "core/api/command_kinds.h"
@@ -84,7 +85,7 @@ void Proxy::FollowUplink(Effects& out) {
   if (uplink_.conn() == served_by_) return;
   served_by_ = uplink_.conn();
   reads_.Clear();
-  backlog_ = Backlog();
+  backlog_ = {};
   unopened_.clear();
   for (auto& [conn, client] : clients_) {
     client.open = false;
@@ -126,7 +127,10 @@ void Proxy::RunDue(Effects& out) {
     close_at_ = kNever;
     closed_ = true;
     out.Event(CoreEvent::kProxyClosed).text = out.Keep(reported_refusal_ = uplink_.refusal());
-    for (const auto& [conn, client] : std::exchange(clients_, {})) SendAway(conn, v1::UNAVAILABLE, kNoMaster, out);
+    for (const auto& [conn, client] : std::exchange(clients_, {})) {
+      SendAway(conn, v1::UNAVAILABLE, kNoMaster, out);
+      windows_.Leave(conn);
+    }
     due_.clear();
     leases_.clear();
     uplink_.ForgetClients();  // none relies on the former cell, which may have been restored as another
@@ -157,6 +161,8 @@ void Proxy::OnClientUp(const ConnUp& up, Effects& out) {
                                          " clients; start another, or raise its limit of open files (ulimit -n)");
   }
   clients_[up.conn].hello = theirs;
+  clients_.at(up.conn).hello.set_relays_pings(true);
+  windows_.Enter(up.conn, theirs.lease_ns());
   if (IsChosenLease(theirs.lease_ns())) NoteLease(up.conn, clients_.at(up.conn), theirs.lease_ns());
 }
 
@@ -169,6 +175,7 @@ void Proxy::Remove(ConnId conn, Effects& out) {
   NoteLease(conn, found->second, kNever);
   clients_.erase(found);
   backlog_.Drop(conn);
+  windows_.Leave(conn);
   Resume(reads_.Abandoned(conn), out);
 }
 
@@ -192,19 +199,34 @@ void Proxy::OnClientMessage(ConnId conn, const Message& message, Effects& out) {
     return Remove(conn, out);
   }
   if (const auto* const keep_alive = message.As<v1::KeepAlive>()) return OnKeepAlive(conn, client, *keep_alive, out);
+  if (const auto* const ping = message.As<v1::Ping>()) return OnPing(conn, client, *ping, out);
   if (!uplink_.conn()) return;
   if (const auto* const request = message.As<v1::Request>()) return OnRequest(conn, client, *request, /*may_wait=*/true, out);
-  if (const auto* const ping = message.As<v1::Ping>(); ping != nullptr && ping->session() == 0) {
-    v1::Ping& pong = out.Send<v1::Ping>(conn);
-    pong.set_number(ping->number());
-    pong.set_reply(true);
-    return;
-  }
   Wrap(message, ToMaster(conn, client, out));
   if (const auto* const create = message.As<v1::CreateSession>()) {  // a later master knows the session by this nonce
     client.hello.set_nonce_high(create->nonce_high());
     client.hello.set_nonce_low(create->nonce_low());
   }
+}
+
+// The master gets a Ping only if it has a part in the answer.
+void Proxy::OnPing(ConnId conn, Client& client, const v1::Ping& ping, Effects& out) {
+  if (ping.reply() && (ping.number() & admission::ResponseWindows::kOfProxy) != 0) {
+    windows_.OnAcknowledged(now_, conn, ping.number(), out);
+    while (const std::optional<v1::Request> read = windows_.Next(conn)) {
+      if (uplink_.conn()) OnRequest(conn, client, *read, /*may_wait=*/true, out);
+    }
+    return;
+  }
+  if (!uplink_.conn() || (ping.reply() && !client.open)) return;
+  const bool relays = ping.reply() || ping.session() != 0 || (ping.inquires() && client.open);
+  v1::Ping& passed = relays ? *ToMaster(conn, client, out).mutable_ping() : out.Send<v1::Ping>(conn);
+  passed = ping;
+  passed.set_reply(ping.reply() || !relays);
+  passed.clear_waiting();
+  if (!ping.inquires()) return;
+  backlog_.List(conn, passed);
+  windows_.ListWaiting(conn, passed, out);
 }
 
 void Proxy::OnRequest(ConnId conn, Client& client, const v1::Request& request, bool may_wait, Effects& out) {
@@ -215,12 +237,14 @@ void Proxy::OnRequest(ConnId conn, Client& client, const v1::Request& request, b
     uplink_.WantCache();
     const v1::Outcome* const known = now_ < uplink_.cache_end() ? reads_.Find(client.hello.principal(), question) : nullptr;
     if (known != nullptr) {
+      if (windows_.MustWait(conn, question.kind())) return windows_.Defer(conn, request);
       v1::Reply& reply = out.Send<v1::Reply>(conn);
       reply.set_epoch(request.epoch());
       reply.set_id(request.id());
       reply.set_session(question.session());
       reply.set_applied_index(reads_.applied_index());
       *reply.mutable_outcome() = *known;
+      windows_.Answered(now_, conn, *known, out);
       CoreEvent& event = out.Event(CoreEvent::kProxyHit);
       event.session = client.session;
       event.instance = Position(known->instance());

@@ -15,9 +15,10 @@
 #include <utility>
 
 #include "absl/container/btree_set.h"
+#include "core/admission/backlog.h"
+#include "core/admission/response_windows.h"
 #include "core/api/effects.h"
 #include "core/api/step.h"
-#include "core/proxy/backlog.h"
 #include "core/proxy/config.h"
 #include "core/proxy/shared_reads.h"
 #include "core/proxy/uplink.h"
@@ -27,7 +28,12 @@ namespace bramah::proxy {
 class Proxy {
  public:
   // `config` outlives the proxy and must not change.
-  explicit Proxy(const ProxyConfig* config) : config_(config), uplink_(config), reads_(config), overload_(config->overload) {}
+  explicit Proxy(const ProxyConfig* config)
+      : config_(config),
+        uplink_(config),
+        reads_(config),
+        windows_(config->cell.window_bytes, admission::ResponseWindows::kOfProxy),
+        overload_(config->overload) {}
 
   // Total: any input in any state. The first input must be Boot (only `seed` is used). It listens once it has found a master.
   void Step(Time now, const Input& input, Effects& out);
@@ -68,6 +74,7 @@ class Proxy {
   void RunDue(Effects& out);
   void OnClientUp(const ConnUp& up, Effects& out);
   void OnClientMessage(ConnId conn, const Message& message, Effects& out);
+  void OnPing(ConnId conn, Client& client, const v1::Ping& ping, Effects& out);
   void OnRelay(const v1::Relay& relay, Effects& out);
   void OnReply(ConnId conn, Client& client, const v1::Reply& reply, Effects& out);
   void OnRequest(ConnId conn, Client& client, const v1::Request& request, bool may_wait, Effects& out);
@@ -94,7 +101,8 @@ class Proxy {
   const ProxyConfig* config_;
   Uplink uplink_;
   SharedReads reads_;
-  Backlog backlog_;
+  admission::Backlog backlog_;          // for the uplink
+  admission::ResponseWindows windows_;  // of the answers from its cache
   admission::Overload overload_;
   // Clients whose KeepAlive waits for room to open their channel. Those that are renewed most often go first.
   absl::btree_set<std::pair<Duration, ConnId>> unopened_;

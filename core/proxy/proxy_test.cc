@@ -240,7 +240,7 @@ TEST_F(ProxyTest, AHeavyClientFillsOnlyTheWindowAndThenTakesTurns) {
   ASSERT_EQ(relayed_.size(), 2u);
   while (renewing_) Serve();
   EXPECT_EQ(relayed_.at(3).channel(), kBob.value());
-  EXPECT_EQ(relayed_.size(), 3 + Backlog::kClientBytesMax / (config_.window_bytes / 2)) << "the rest was dropped";
+  EXPECT_EQ(relayed_.size(), 3 + admission::Backlog::kClientBytesMax / (config_.window_bytes / 2)) << "the rest was dropped";
 }
 
 TEST_F(ProxyTest, ChannelsAreOpenedAWindowAtATime) {

@@ -23,7 +23,7 @@ void Raft::ArmElection(Context& ctx, int factor) {
 // timeout, disks that are fast enough to serve can therefore elect. The first retry is not delayed:
 // its usual cause is a split vote.
 int Raft::Backoff() const {
-  const uint64_t leaderless = term_ - std::max(turn_in_, log_.last_term());
+  const uint64_t leaderless = term_ - std::max(turn_.term, log_.last_term());
   if (!options_.refinements.backoff || leaderless <= 2) return 1;
   return leaderless == 3 ? 2 : 4;
 }

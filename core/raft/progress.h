@@ -24,6 +24,7 @@ struct Progress {
   uint64_t acked_round = 0;  // latest of our rounds that it answered
   std::optional<Time> heard_at;  // when it answered last; none: it never did
   std::optional<Time> added_at;  // when this leader made it a member; none: it was one before
+  std::optional<Time> current_at;  // when it last had every committed entry; none: not under this leader
 
   // A learner: it has caught up when it has everything up to here soon enough [D-59].
   LogIndex catch_up_to;  // none: nobody looked yet
@@ -34,6 +35,9 @@ struct Progress {
   uint64_t offset = 0;  // up to which it has arrived
   uint64_t sent = 0;    // up to which it was sent; at least `offset`
   bool recovering = false;  // from the start of a snapshot transfer until it has every committed entry
+  uint32_t transfers = 0;   // of snapshots, that have begun since it last had every committed entry
+  // While it is behind: by then the writes that it has not made up for would have trickled in.
+  Time paid_until = INT64_MIN;
 
   SendWindow window;  // of entries by index, or in kSnapshot of chunks by offset
 
@@ -57,7 +61,12 @@ struct Progress {
     state = kSnapshot;
     sending = snapshot;
     recovering = true;
+    ++transfers;
     Rewind(0);
+  }
+  void CaughtUp(Time now) {
+    current_at = now;
+    transfers = 0;
   }
   // The snapshot is sent on from `to`.
   void Rewind(uint64_t to) {

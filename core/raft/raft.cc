@@ -245,13 +245,13 @@ Time Raft::WhenClusterTime(Time cluster_time) const {
 }
 
 void Raft::HeardFromLeader(Context& ctx, ReplicaId from) {
-  if (std::exchange(turn_in_, term_) != term_) turn_ = TurnAfter(from);
+  if (std::exchange(turn_.term, term_) != term_) turn_.wait = TurnAfter(from);
   leader_ = from;
   heard_at_ = ctx.now;
   no_vote_before_ = std::max(no_vote_before_, ctx.now + ElectionMin() + 1);
   promised_in_ = term_;
   if (!options_.refinements.turns) return ArmElection(ctx);
-  election_at_ = ctx.now + ElectionMin() + turn_;
+  election_at_ = ctx.now + ElectionMin() + turn_.wait;
   ctx.out.Arm(TimerId::kElection, election_at_);
 }
 
@@ -259,6 +259,7 @@ std::optional<LogIndex> Raft::Propose(Context& ctx, EntryKind kind, std::string_
   if (role_ != Role::kLeader) return std::nullopt;
   AppendToLog(Entry(term_, ClusterTime(ctx.now), kind, payload));
   const LogIndex index = log_.last();
+  proposed_bytes_ += payload.size();
   ctx.storage.Append(index, absl::MakeConstSpan(&log_.At(index), 1));
   CoreEvent& event = ctx.out.Event(CoreEvent::kEntryAppended);
   event.term = term_;

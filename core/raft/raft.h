@@ -5,7 +5,7 @@
 // Context of the call: messages and timers into `out`, promises into `storage`. Claims about durable state leave with
 // Storage::Need, never with a hand-made ticket.
 //
-// Files: election.cc, replication.cc, snapshot.cc, membership.cc, raft.cc (terms, rounds, dispatch).
+// Files: election.cc, replication.cc, snapshot.cc, catching_up.cc, membership.cc, raft.cc (terms, rounds, dispatch).
 #ifndef BRAMAH_CORE_RAFT_RAFT_H_
 #define BRAMAH_CORE_RAFT_RAFT_H_
 
@@ -39,6 +39,7 @@ struct Options {
   uint64_t append_bytes_max = 1 << 20;
   uint32_t append_inflight_max = 8;
   uint32_t snapshot_chunk_bytes = 256 << 10;
+  uint64_t trickle_bytes = 4 << 20;  // of entries per second, which wait for no member that is behind
   Refinements refinements;
   std::string new_epoch = {};  // set by Start
 };
@@ -124,6 +125,8 @@ class Raft {
   const SmallMap<ReplicaId, Progress>& progress() const { return progress_; }
   // Whether this replica leads, and for longer than `length` its next commit has waited and no majority has answered.
   bool AwaitsFollowers(Time now, Duration length) const;
+  // How many bytes may be proposed now, so that members that are behind catch up; UINT64_MAX if none is.
+  uint64_t RoomLeftByLaggards(Time now) const;
   // When that replica answered this leader last; none: it never did. It is no answer that a replica waits for its disk.
   std::optional<Time> HeardFrom(ReplicaId peer) const;
   Time elected_at() const { return elected_at_; }
@@ -252,7 +255,18 @@ class Raft {
   void ContinueChange(Context& ctx);
   bool HasCaughtUp(Time now, Progress& progress) const;
 
+  // ---- catching_up.cc
+  bool IsBehind(Time now, ReplicaId peer, const Progress& progress) const;
+  // Whether a member that answers needs more than one snapshot.
+  bool AnyStartsOver(Time now) const;
+  // Charges the members that are behind with what was proposed since the last call.
+  void ChargeLaggards(Time now);
+  // The member has stored so many more bytes of entries or of a snapshot.
+  void CreditMember(Progress& progress, uint64_t bytes) const;
+
   // ---- snapshot.cc
+  // Whether it is too long to keep in memory for a follower.
+  bool IsLogLong() const;
   // The last entry that no follower is known to need.
   LogIndex UnneededUpTo() const;
   // As many as the window allows; if that is none and `heartbeat`, one without data.
@@ -290,8 +304,10 @@ class Raft {
   enum class Participation : uint8_t { kFull, kClockDoubted, kExcluded };
   Participation participation_ = Participation::kFull;
   Time election_at_ = 0;
-  Term turn_in_;       // the term of the leader that was heard last
-  Duration turn_ = 0;  // TurnAfter it
+  struct {
+    Term term;          // of the leader that was heard last
+    Duration wait = 0;  // TurnAfter it
+  } turn_;
   SmallMap<ReplicaId, Time> answered_at_;  // when each voter last answered a roll call
 
   // Candidate.
@@ -309,6 +325,7 @@ class Raft {
   uint64_t confirmed_round_ = 0;
   Time confirmed_at_ = 0;  // start of the confirmed round; at first the election
   Time authority_until_ = 0;
+  uint64_t proposed_bytes_ = 0;  // since ChargeLaggards
 
   SmallMap<ReplicaId, ConnId> peer_conns_;
 

@@ -24,6 +24,7 @@ bool PredatesProbe(const v1::AppendReply& success, const Progress& progress) {
 void Raft::Replicate(Context& ctx) {
   if (role_ != Role::kLeader) return;
   ContinueChange(ctx);
+  ChargeLaggards(ctx.now);
   if (EveryoneIsDue(ctx)) BeginRound(ctx);
   Carried latest;
   for (auto& [peer, progress] : progress_) {
@@ -243,9 +244,10 @@ void Raft::OnAppendReply(Context& ctx, ReplicaId from, const v1::AppendReply& re
     }
     const bool was_probe = progress.state == Progress::kProbe;
     if (was_probe && log_.last() - progress.match > kResentFreelyMax && PredatesProbe(reply, progress)) return;
-    progress.window.Acknowledged(ctx.now, reply.match_index(), QueueingMax(ElectionMin()));
+    CreditMember(progress, progress.window.Acknowledged(ctx.now, reply.match_index(), QueueingMax(ElectionMin())));
     progress.Matched(LogIndex(reply.match_index()));
     if (progress.match >= commit_) progress.recovering = false;
+    if (progress.match >= commit_) progress.CaughtUp(ctx.now);
     const bool news = progress.match > commit_;
     if (was_probe && progress.next <= log_.last()) {
       Carried latest;

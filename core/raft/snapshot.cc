@@ -10,8 +10,8 @@ namespace {
 
 // Entries that one step forgets.
 constexpr uint64_t kForgottenMax = 4'096;
-// By how many bytes a log that is kept for a follower may exceed the snapshot; beyond that a newer snapshot is cheaper.
-constexpr uint64_t kRetainedBytesMax = 64 << 20;
+// By how many seconds of the trickle the log that a follower lacks may exceed the snapshot; beyond that a newer one is cheaper.
+constexpr uint64_t kRetainedSeconds = 16;
 
 }  // namespace
 
@@ -21,14 +21,16 @@ void Raft::Compact(const Snapshot& snapshot) {
   ForgetLog();
 }
 
+bool Raft::IsLogLong() const { return log_.bytes() > snapshot_.state_bytes() + kRetainedSeconds * options_.trickle_bytes; }
+
 // A follower that is sent a snapshot needs the entries behind it. Without them it would get one snapshot after another for as
 // long as a transfer takes longer than the interval between compactions.
 LogIndex Raft::UnneededUpTo() const {
   LogIndex upto = snapshot_index();
-  if (log_.bytes() > snapshot_.state_bytes() + kRetainedBytesMax) return upto;
   for (const auto& [peer, progress] : progress_) {
     const LogIndex held = progress.state == Progress::kSnapshot ? progress.sending.meta.index : progress.match;
-    if (progress.recovering && held >= log_.base()) upto = std::min(upto, held);
+    const bool lacks_too_much = IsLogLong() && held == log_.base();
+    if (progress.recovering && held >= log_.base() && !lacks_too_much) upto = std::min(upto, held);
   }
   return upto;
 }
@@ -41,11 +43,12 @@ void Raft::ForgetLog() {
 }
 
 // The segments of entries that a snapshot covers are gone, unless those entries were evicted before. A full disk needs that space
-// more than a follower needs the entries.
+// more than a follower needs the entries. So the entries stay in memory for a follower that has lost them that way before.
 void Raft::Evict(Context& ctx, LogIndex applied) {
   storage::Storage& storage = ctx.storage;
   snapshot_.Evict(ctx.now, storage, storage.resident_bytes());
-  if (log_.bytes() > storage.resident_bytes() && log_.base() == storage.snapshot_index())
+  const bool keeps = AnyStartsOver(ctx.now) && !IsLogLong();
+  if (log_.bytes() > storage.resident_bytes() && log_.base() == storage.snapshot_index() && !keeps)
     log_.Evict(std::min({applied, storage.durable_index(), log_.evicted() + kForgottenMax}), storage.resident_bytes());
   storage.reader().SetEvicted(log_.base(), log_.evicted());
   if (log_.evicted() == log_.base()) return storage.reader().DropEntries();
@@ -167,7 +170,7 @@ void Raft::OnSnapshotReply(Context& ctx, ReplicaId from, const v1::SnapshotReply
   }
   const uint64_t arrived = reply.next_offset();
   if (arrived > progress.sending.state.size()) return;
-  progress.window.Acknowledged(ctx.now, arrived, QueueingMax(ElectionMin()));
+  CreditMember(progress, progress.window.Acknowledged(ctx.now, arrived, QueueingMax(ElectionMin())));
   // The follower has started over, or a chunk was lost: a message of a later round has passed it.
   const bool lost = (arrived == 0 && progress.offset > 0) || progress.window.SentBefore(reply.round());
   SOMETIMES(ctx.out.probes(), kChunkResent, lost);

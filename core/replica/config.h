@@ -9,6 +9,7 @@
 
 #include "core/admission/limits.h"
 #include "core/api/features.h"
+#include "core/base/byte_window.h"
 #include "core/base/ids.h"
 #include "core/base/time.h"
 #include "core/cell/cell.h"
@@ -79,14 +80,16 @@ struct ServerConfig {
   // number does not count [D-25]. Their pings are spaced in proportion [D-106].
   Duration keepalive_spacing = kSecond / 1'500;
   uint32_t session_items_max = 512;         // unacknowledged items of a session from which on it loses events, and is told so
-  uint32_t requests_inflight_max = 4'096;   // client commands proposed and not yet applied
-  uint32_t writes_held_max = 65'536;        // client commands that wait until caches are flushed
+  uint32_t requests_inflight_max = 4'096;   // client commands of each port that are proposed and not yet applied
+  uint32_t writes_held_max = 65'536;        // client commands that wait for their turn, or until caches are flushed
   uint32_t writes_per_session_max = 512;    // of both, as many as the client library begins
   uint64_t writes_bytes_max = 64 << 20;     // of both together
   uint32_t session_cache_max = 4'096;       // nodes and absent names of which a session keeps answers; then it starts over
   uint32_t proxy_cache_max = 250'000;       // the same, of a proxy
   uint32_t cache_max = 2'000'000;           // the same, of all sessions together; then no more is kept
 
+  // The largest window of responses to one client. So many bytes a second are also written while a member is behind.
+  uint64_t window_bytes = ByteWindow::kLimitMax;
   size_t channels_max = 200'000;            // clients behind all proxies
   cell::Limits limits;
   admission::Limits admission;

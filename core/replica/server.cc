@@ -21,6 +21,7 @@ raft::Options RaftOptions(const ServerConfig& config) {
   options.append_bytes_max = config.append_bytes_max;
   options.append_inflight_max = config.append_inflight_max;
   options.snapshot_chunk_bytes = config.snapshot_chunk_bytes;
+  options.trickle_bytes = config.window_bytes;
   options.refinements = config.refinements;
   return options;
 }
@@ -136,6 +137,7 @@ void Server::State::Dispatch(raft::Context& ctx, const Input& input) {
   }
   if (const auto* done_input = std::get_if<DiskDone>(&input)) return OnDiskDone(ctx, *done_input);
   if (const auto* failed = std::get_if<DiskFailed>(&input)) return storage.OnDiskFailed(ctx.now, *failed, ctx.out);
+  if (const auto* room = std::get_if<DiskRoom>(&input)) return storage.SetRoom(room->bytes);
   if (const auto* timer = std::get_if<TimerFired>(&input)) return OnTimer(ctx, timer->timer);
   if (const auto* rate = std::get_if<ClockRate>(&input)) return OnClockRate(ctx, *rate);
   if (!started || storage.HasMark(Mark::kStale)) return;  // nothing listens, so this can only be late
@@ -147,7 +149,7 @@ void Server::State::Dispatch(raft::Context& ctx, const Input& input) {
     MasterContext m = ForMaster(ctx);
     return transfer.Ask(m, peers, leave->successor);
   }
-  // Writable: what is unsent is sent again by the next round. Call: a server has no application.
+  // Call: a server has no application.
 }
 
 void Server::State::OnDiskDone(raft::Context& ctx, const DiskDone& input) {

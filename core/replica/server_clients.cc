@@ -48,6 +48,23 @@ void Server::State::OnRequest(raft::Context& ctx, ConnId conn, const Accepted& f
   if (KnowsMaster(ctx.now) || !inbound.Postpone(ctx.now, conn, message)) AnswerClient(ctx, conn, from, message);
 }
 
+void Server::State::OnPing(raft::Context& ctx, ConnId conn, const Accepted& from, const v1::Ping& ping) {
+  if (ping.reply()) {
+    inbound.windows().OnAcknowledged(ctx.now, conn, ping.number(), ctx.out);
+    while (const std::optional<v1::Request> read = inbound.windows().Next(conn)) OnRequest(ctx, conn, from, *read);
+    return;
+  }
+  v1::Ping& pong = ctx.out.Send<v1::Ping>(conn);
+  pong.set_number(ping.number());
+  pong.set_reply(true);
+  if (ping.session() != 0) pong.set_cache_ns(master.LeaseCache(ForMaster(ctx), conn, ping));
+  if (!ping.inquires()) return;
+  *pong.mutable_waiting() = ping.waiting();
+  inbound.pace().ListWaiting(conn, pong);
+  master.ListWaiting(conn, pong);
+  inbound.windows().ListWaiting(conn, pong, ctx.out);
+}
+
 void Server::State::ResumeRequests(raft::Context& ctx) {
   const auto handle = [&](ConnId conn, const Accepted& from, const v1::Request& request) { OnRequest(ctx, conn, from, request); };
   inbound.ResumeRequests(ctx.now, ctx.out, handle);
@@ -88,6 +105,7 @@ void Server::State::AnswerSeekers(raft::Context& ctx) {
 void Server::State::AnswerStale(raft::Context& ctx, ConnId conn, const std::string& principal, const v1::Request& request) {
   const LogIndex applied = applier.applied();
   const v1::Command& question = request.command();
+  if (inbound.windows().MustWait(conn, question.kind())) return inbound.windows().Defer(conn, request);
   const bool fits = question.kind() == v1::GET_CONTENTS || question.kind() == v1::GET_STAT || question.kind() == v1::READ_DIR;
   v1::Reply& reply = ctx.out.Send<v1::Reply>(conn);
   reply.set_id(request.id());
@@ -103,6 +121,7 @@ void Server::State::AnswerStale(raft::Context& ctx, ConnId conn, const std::stri
   } else {
     cell.ReadPath(principal, question, outcome);
     if (outcome.code() == v1::PERMISSION_DENIED) RecordDenial(principal, question.path(), question, ctx.out);
+    inbound.windows().Answered(ctx.now, conn, outcome, ctx.out);
   }
 }
 

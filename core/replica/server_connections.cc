@@ -250,13 +250,7 @@ void Server::State::OnDeliver(raft::Context& ctx, const Deliver& deliver) {
   if (it == inbound.accepted().end()) return;
   if (farewell != nullptr) return OnFarewell(ctx, it->second.member, *farewell);
   const Message& message = deliver.message;
-  if (const auto* ping = message.As<v1::Ping>()) {
-    v1::Ping& pong = ctx.out.Send<v1::Ping>(deliver.conn);
-    pong.set_number(ping->number());
-    pong.set_reply(true);
-    if (ping->session() != 0) pong.set_cache_ns(master.LeaseCache(ForMaster(ctx), deliver.conn, *ping));
-    return;
-  }
+  if (const auto* ping = message.As<v1::Ping>()) return OnPing(ctx, deliver.conn, it->second, *ping);
   const Accepted& from = it->second;
   const FrameRight right = RightOf(message.kind);
   const bool of_replica = from.role == v1::Hello::PEER;

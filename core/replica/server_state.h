@@ -53,7 +53,7 @@ struct Server::State {
     Time ChargeRequest(const std::string& principal, Time arrived) override;
     void ChargeResponse(const std::string& principal, size_t bytes) override;
     bool HasRoom(SessionId session, uint64_t bytes) const override;
-    bool WaitsForDisk() const override;
+    bool WaitsForDisk(uint64_t bytes) const override;
     uint64_t RoomToGrow(bool for_lock) const override { return s_.master.RoomToGrow(s_.storage.budget(), s_.cell, for_lock); }
     void BeginWrite(SessionId session, uint64_t bytes) override;
     void EndWrite(SessionId session, uint64_t bytes) override;
@@ -74,6 +74,7 @@ struct Server::State {
   void OnState(raft::Context& ctx, const Accepted& from, const v1::StateDigest& state);
   void OnClientFrame(raft::Context& ctx, ConnId conn, const Accepted& from, const Message& message);
   void OnRequest(raft::Context& ctx, ConnId conn, const Accepted& from, const v1::Request& request);
+  void OnPing(raft::Context& ctx, ConnId conn, const Accepted& from, const v1::Ping& ping);
   // Takes up the requests that the rate limit has delayed for long enough.
   void ResumeRequests(raft::Context& ctx);
   bool KnowsMaster(Time now) const;
@@ -147,7 +148,7 @@ struct Server::State {
   MasterContext ForMaster(raft::Context& ctx) {
     return MasterContext{ctx, raft, cell, applier.applied(),
                          peers.KnownToAll(raft.configuration(), raft.configuration_version(), config->self) & config->features,
-                         secret, peers, site, zookeeper.service()};
+                         secret, peers, site, zookeeper.service(), inbound.windows()};
   }
 
   const ServerConfig* config;

@@ -87,7 +87,7 @@ bool Server::State::ZkReplica::HasRoom(SessionId session, uint64_t bytes) const 
   return s_.master.writes().HasRoom(session, bytes);
 }
 
-bool Server::State::ZkReplica::WaitsForDisk() const { return s_.master.writes().ExternalWaitsForDisk(); }
+bool Server::State::ZkReplica::WaitsForDisk(uint64_t bytes) const { return s_.master.writes().ExternalWaitsForDisk(bytes); }
 
 void Server::State::ZkReplica::BeginWrite(SessionId session, uint64_t bytes) { s_.master.writes().BeginExternal(session, bytes); }
 

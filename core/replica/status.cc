@@ -1,5 +1,7 @@
 #include "core/replica/status.h"
 
+#include <algorithm>
+
 #include "core/raft/members.h"
 #include "core/replica/peers/membership.h"
 
@@ -22,6 +24,8 @@ void DescribeReplica(const MasterContext& m, Master& master, v1::StatusReply& re
   reply.set_sessions(m.cell.session_count());
   reply.set_nodes(m.cell.node_count());
   reply.set_state_digest(m.cell.digest());
+  reply.set_state_bytes(m.cell.StoredBytes());
+  reply.set_state_limit(std::min(m.ctx.storage.budget().state(/*for_lock=*/false), m.cell.StoredBytes() + m.cell.BytesLeft()));
   reply.set_lease_max_ns(LeaseMax(raft, m.cell));
   reply.set_lacks_room(m.ctx.storage.lacks_room());
   reply.set_last_index(raft.log().last().value());

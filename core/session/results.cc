@@ -86,7 +86,10 @@ void Results::Trim(RequestSeq first) {
   if (first <= first_) return;
   first_ = first;
   const auto keep = Place(first);
-  for (auto it = table_.begin(); it != keep; ++it) items_ -= HashResult(it->first, it->second);
+  for (auto it = table_.begin(); it != keep; ++it) {
+    items_ -= HashResult(it->first, it->second);
+    parts_ -= it->second.parts.size();
+  }
   table_.erase(table_.begin(), keep);
 }
 
@@ -106,8 +109,10 @@ void Results::Put(RequestSeq seq, const Result& result) {
     table_.insert(it, {seq, result});
   } else {
     items_ -= HashResult(seq, it->second);
+    parts_ -= it->second.parts.size();
     it->second = result;
   }
+  parts_ += result.parts.size();
   items_ += HashResult(seq, result);
 }
 

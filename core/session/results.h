@@ -64,6 +64,8 @@ class Results {
   // Settles a call on `handle` that was not executed yet as CANCELLED: it never will be.
   void GiveUp(RequestSeq seq, HandleId handle);
   const Table& table() const { return table_; }
+  // Of the results and of their parts.
+  uint64_t count() const { return table_.size() + parts_; }
 
   uint64_t digest() const;
   uint64_t DigestSlow() const;
@@ -74,6 +76,7 @@ class Results {
 
   RequestSeq first_{1};
   Table table_;
+  uint64_t parts_ = 0;  // of all entries
   uint64_t items_ = 0;  // sum of the hashes of the entries
 };
 

@@ -15,6 +15,12 @@ uint64_t HashHandle(HandleId id, const Handle& handle) {
   return FoldHash(FoldHash(FoldHash(hash, static_cast<uint64_t>(handle.lock_delay)), handle.events), handle.check_digits);
 }
 
+uint64_t StoredBytesOf(const Session& session) {
+  constexpr uint64_t kRunBytes = 16;
+  return kStoredSessionBytes + session.principal().size() + kStoredHandleBytes * session.handles().size() +
+         kRunBytes * session.closed().runs().size() + kStoredResultBytes * (std::max<uint64_t>(session.results.count(), 1) - 1);
+}
+
 }  // namespace
 
 Session::Handles::iterator Session::Place(HandleId id) {
@@ -85,6 +91,7 @@ void SessionTable::Remove(SessionId id) {
   BRAMAH_CHECK(session != nullptr);
   by_nonce_.erase(session->nonce());
   digest_ -= session->accounted;
+  stored_bytes_ -= session->stored_bytes;
   sessions_.Remove(id);
 }
 
@@ -92,6 +99,9 @@ void SessionTable::Refresh(Session& session) {
   digest_ -= session.accounted;
   session.accounted = session.digest();
   digest_ += session.accounted;
+  stored_bytes_ -= session.stored_bytes;
+  session.stored_bytes = StoredBytesOf(session);
+  stored_bytes_ += session.stored_bytes;
 }
 
 uint64_t SessionTable::DigestSlow() const {

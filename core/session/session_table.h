@@ -26,6 +26,12 @@ struct Nonce {
   friend auto operator<=>(const Nonce&, const Nonce&) = default;
 };
 
+// What a snapshot takes at most: for a session with one result but without its principal; for a handle with its hold or its wait;
+// and for each further result or part of one [ST-19].
+inline constexpr uint64_t kStoredSessionBytes = 256;
+inline constexpr uint64_t kStoredHandleBytes = 96;
+inline constexpr uint64_t kStoredResultBytes = 128;
+
 struct Handle {
   Position instance;      // the node it is bound to, also after that was deleted [C-23]
   bool readable = false;  // the opener might read
@@ -83,6 +89,7 @@ class Session {
 
   Results results;
   uint64_t accounted = 0;  // what it adds to the table's digest; kept by SessionTable
+  uint64_t stored_bytes = 0;  // the same for the table's size
   // For loading only: how closed() gets its runs.
   IdSet& mutable_closed() { return closed_; }
 
@@ -119,10 +126,12 @@ class SessionTable {
   Session* Create(SessionId id, const Nonce& nonce, const std::string& principal, bool caches = false);
   // REQUIRES: it exists.
   void Remove(SessionId id);
-  // To be called after every change of `session`: accounts for it in the digest.
+  // To be called after every change of `session`: accounts for it in the digest and in stored_bytes().
   void Refresh(Session& session);
 
   size_t size() const { return sessions_.size(); }
+  // What they take in a snapshot, at most.
+  uint64_t stored_bytes() const { return stored_bytes_; }
   const Sessions& sessions() const { return sessions_; }
   // See IdMap: the sessions as they are now.
   void BeginTour() { sessions_.BeginTour(); }
@@ -137,6 +146,7 @@ class SessionTable {
  private:
   Sessions sessions_;
   absl::btree_map<Nonce, SessionId> by_nonce_;
+  uint64_t stored_bytes_ = 0;
   uint64_t digest_ = 0;
 };
 

@@ -1,7 +1,6 @@
 #include "core/storage/log_chain.h"
 
 #include <algorithm>
-#include <string_view>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -47,12 +46,12 @@ const SegmentScan* FindStart(absl::Span<const SegmentScan> scans, LogIndex floor
   return start;
 }
 
-// A run of entries, the later ones superseding the earlier ones, still in the segments' bytes.
+// A run of entries, the later ones superseding the earlier ones.
 struct Run {
   LogIndex first;  // none: empty
-  std::vector<std::string_view> entries;
+  std::vector<Blob> entries;
 
-  void Put(LogIndex index, std::string_view bytes) {
+  void Put(LogIndex index, const Blob& bytes) {
     if (!first || index < first) {
       entries.clear();
       first = index;
@@ -63,8 +62,8 @@ struct Run {
   // False if an entry is none, or terms fall.
   bool Parse(std::vector<raft::Entry>* to) const {
     Term term;
-    for (const std::string_view bytes : entries) {
-      std::optional<raft::Entry> entry = raft::Entry::Parse(Blob(bytes));
+    for (const Blob& bytes : entries) {
+      std::optional<raft::Entry> entry = raft::Entry::Parse(bytes);
       if (!entry.has_value() || entry->term() < term) return false;
       term = entry->term();
       to->push_back(*std::move(entry));
@@ -132,7 +131,7 @@ class Walker {
   bool Add(const SegmentScan::Entry& entry) {
     if (!entry.index || entry.index > at_.last.Next() || entry.bytes.size() < raft::Entry::kHeaderBytes) return false;
     at_.last = entry.index;
-    at_.last_term = Term(LoadLittle<uint64_t>(entry.bytes.data()));
+    at_.last_term = Term(LoadLittle<uint64_t>(entry.bytes.view().data()));
     tail_.Put(entry.index, entry.bytes);
     if (entry.index > floor_) {
       kept_.Put(entry.index, entry.bytes);

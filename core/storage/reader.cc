@@ -42,7 +42,7 @@ bool Reader::NextBatch(const EntryIndex& index, LogIndex latest, std::vector<Fil
     if (!run.entries.empty() || run.first <= base_ || run.first > evicted_) continue;
     if (index.Find(run.first).place.seq <= damaged_segment_) continue;
     uint64_t bytes = 0;
-    for (LogIndex next = run.first; next <= evicted_ && bytes < kSnapshotChunkBytes && reading_.size() < kExtentsPerBatch;) {
+    for (LogIndex next = run.first; next <= evicted_ && bytes < batch_bytes_ && reading_.size() < kExtentsPerBatch;) {
       Extent& extent = reading_.emplace_back(index.Find(next));
       extent.last = std::min(extent.last, evicted_);  // later entries may still be superseded
       ops->push_back(ReadFile(SegmentFile(extent.place.seq), extent.place.offset, extent.bytes));
@@ -55,7 +55,7 @@ bool Reader::NextBatch(const EntryIndex& index, LogIndex latest, std::vector<Fil
   if (!load_.has_value() || load_->state.has_value() || load_->snapshot.meta.index != latest) return false;
   if (latest == damaged_snapshot_) return false;
   const uint64_t header_bytes = EncodeSnapshotHeader(Owner(), load_->snapshot.meta, 0, 0).size();
-  const uint64_t bytes = std::min(load_->snapshot.state_bytes - load_->read.size(), kSnapshotChunkBytes);
+  const uint64_t bytes = std::min(load_->snapshot.state_bytes - load_->read.size(), batch_bytes_);
   ops->push_back(ReadFile({FileKind::kSnapshot, latest.value()}, header_bytes + load_->read.size(), bytes));
   load_->reading = true;
   return true;

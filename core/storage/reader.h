@@ -26,6 +26,9 @@ struct StoredSnapshot {
 
 class Reader {
  public:
+  // `batch_bytes`: about what one batch reads.
+  explicit Reader(uint64_t batch_bytes) : batch_bytes_(batch_bytes) {}
+
   // The entries after `base` up to `upto` are committed, durable, and only on the disk. Their segments stay.
   void SetEvicted(LogIndex base, LogIndex upto);
   // Evicted entries from `first` on, valid until the next call; none while they are being read. One run is kept for each `peer`.
@@ -63,6 +66,7 @@ class Reader {
 
   std::optional<FileId> CompletedState(const Blob& read);
 
+  uint64_t batch_bytes_;
   LogIndex base_;
   LogIndex evicted_;
   std::map<ReplicaId, Run> runs_;

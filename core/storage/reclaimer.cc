@@ -25,12 +25,13 @@ void Reclaimer::RemoveCovered(const Reader& reader, EntryIndex& index) {
 
 void Reclaimer::RemoveReserve() {
   if (reserve_) Remove(SnapshotTemporary(std::exchange(reserve_, LogIndex())));
+  if (replaced_) Remove({FileKind::kSnapshot, std::exchange(replaced_, LogIndex()).value()});
 }
 
 bool Reclaimer::NextBatch(std::vector<FileOp>* ops) {
   if (removals_.empty() && !replaced_) return false;
   if (replaced_) {
-    RemoveReserve();
+    if (reserve_) Remove(SnapshotTemporary(reserve_));
     ops->push_back(RenameFile({FileKind::kSnapshot, replaced_.value()}, SnapshotTemporary(replaced_)));
     reserve_ = std::exchange(replaced_, LogIndex());
   }

@@ -23,6 +23,7 @@ class Reclaimer {
   void RemoveCovered(const Reader& reader, EntryIndex& index);
   // The snapshot of this index has a durable successor, and becomes the reserve.
   void Replace(LogIndex snapshot) { replaced_ = snapshot; }
+  // Also a snapshot that is about to become the reserve.
   void RemoveReserve();
 
   // False if there is nothing to do.

@@ -61,8 +61,8 @@ void AppendIdentity(const Identity& identity, std::vector<FileOp>* ops) {
 
 class Recoverer {
  public:
-  Recoverer(const Identity& expect, uint64_t segment_bytes, absl::Span<const FileInfo> files, absl::Span<const Blob> contents)
-      : expect_(expect), segment_bytes_(segment_bytes), files_(files), contents_(contents) {}
+  Recoverer(const Identity& expect, uint64_t segment_bytes, const FoundFiles& found)
+      : expect_(expect), segment_bytes_(segment_bytes), found_(found) {}
 
   StartingPoint Run();
 
@@ -70,11 +70,11 @@ class Recoverer {
   // Each looks at one kind of file; false: `result_.refusal` is set.
   bool ReadIdentity();
   bool ReadVotes();
-  void ReadSnapshots();
   bool ReadLog();
   bool ReachesSnapshot();
 
   // Each adds operations.
+  void RemoveTemporaries();
   void RenewIdentity();
   void RewriteSnapshot();
   void ContinueLog();
@@ -89,32 +89,26 @@ class Recoverer {
     result_ = std::move(refused);
     return false;
   }
-  const Blob* Find(FileId id) const {
-    for (size_t i = 0; i < files_.size(); ++i) {
-      if (files_[i].id == id) return &contents_[i];
-    }
-    return nullptr;
-  }
   LogIndex snapshot_index() const {
     return result_.recovered.snapshot.has_value() ? result_.recovered.snapshot->meta.index : LogIndex();
   }
 
   const Identity& expect_;
   const uint64_t segment_bytes_;
-  const absl::Span<const FileInfo> files_;
-  const absl::Span<const Blob> contents_;
+  const FoundFiles& found_;
+  const absl::Span<const FileInfo> files_ = found_.files;
+  const absl::Span<const SegmentScan> scans_ = found_.scans;
   StartingPoint result_;
   Owner owner_;
   uint32_t first_slot_ = 0;       // the vote slot to rewrite first
-  bool bad_snapshot_ = false;     // a snapshot file newer than the one used is unreadable
-  std::vector<SegmentScan> scans_;
   LogChain chain_;
 };
 
 StartingPoint Recoverer::Run() {
   if (!ReadIdentity() || !ReadVotes()) return std::move(result_);
-  ReadSnapshots();
+  result_.recovered.snapshot = found_.snapshot;
   if (!ReadLog()) return std::move(result_);
+  RemoveTemporaries();
   RenewIdentity();
   RewriteSnapshot();
   if (ReachesSnapshot()) {
@@ -130,8 +124,8 @@ StartingPoint Recoverer::Run() {
 }
 
 bool Recoverer::ReadIdentity() {
-  const Blob* bytes = Find({FileKind::kIdentity, 0});
-  if (bytes == nullptr) {
+  const std::optional<Blob>& bytes = found_.identity;
+  if (!bytes.has_value()) {
     return Refused(
         Refuse(HaltReason::kIncompleteFormat,
                {"the directory has files but no identity: formatting was interrupted, or the identity file was removed",
@@ -158,8 +152,7 @@ bool Recoverer::ReadIdentity() {
 bool Recoverer::ReadVotes() {
   std::array<std::string_view, 2> slots;
   for (const uint32_t slot : {0u, 1u}) {
-    const Blob* bytes = Find({FileKind::kVote, slot});
-    if (bytes != nullptr) slots[slot] = bytes->view();
+    if (found_.votes[slot].has_value()) slots[slot] = found_.votes[slot]->view();
   }
   std::optional<RecoveredVote> vote = RecoverVote(owner_, slots);
   if (!vote.has_value()) {
@@ -171,33 +164,14 @@ bool Recoverer::ReadVotes() {
   return true;
 }
 
-// The newest one that is whole; a log that reaches an older one reaches it too, or ends before it.
-void Recoverer::ReadSnapshots() {
-  std::vector<size_t> found;
-  for (size_t i = 0; i < files_.size(); ++i) {
-    if (files_[i].id.kind == FileKind::kSnapshot) found.push_back(i);
-  }
-  std::sort(found.begin(), found.end(), [&](size_t a, size_t b) { return files_[a].id.seq > files_[b].id.seq; });
-  for (const size_t i : found) {
-    result_.recovered.snapshot = ParseSnapshotFile(owner_, LogIndex(files_[i].id.seq), contents_[i].view());
-    if (result_.recovered.snapshot.has_value()) return;
-    bad_snapshot_ = true;
-  }
-}
-
 bool Recoverer::ReadLog() {
-  for (size_t i = 0; i < files_.size(); ++i) {
-    if (files_[i].id.kind != FileKind::kSegment) continue;
-    scans_.push_back(ScanSegment(owner_, files_[i].id.seq, files_[i].size, contents_[i]));
-    result_.next_segment = std::max(result_.next_segment, files_[i].id.seq + 1);
-  }
-  std::sort(scans_.begin(), scans_.end(), [](const SegmentScan& a, const SegmentScan& b) { return a.seq < b.seq; });
+  if (!scans_.empty()) result_.next_segment = scans_.back().seq + 1;
   chain_ = FollowLog(scans_, snapshot_index());
   if (!chain_.damage.empty()) return Refused(RefuseDamaged(HaltReason::kCorruptLog, chain_.damage));
   if (chain_.start.last <= snapshot_index()) return true;
   const std::string gap = absl::StrCat("the log starts after index ", chain_.start.last.value(), ", but the newest ",
-                                       bad_snapshot_ ? "readable " : "", "snapshot ends at ", snapshot_index().value());
-  const bool no_snapshot = bad_snapshot_ || !snapshot_index();
+                                       found_.bad_snapshot ? "readable " : "", "snapshot ends at ", snapshot_index().value());
+  const bool no_snapshot = found_.bad_snapshot || !snapshot_index();
   return Refused(RefuseDamaged(no_snapshot ? HaltReason::kCorruptSnapshot : HaltReason::kCorruptLog, gap));
 }
 
@@ -208,9 +182,17 @@ bool Recoverer::ReachesSnapshot() {
   return !snapshot.has_value() || (chain_.end.last >= snapshot->meta.index && chain_.floor_term == snapshot->meta.term);
 }
 
+// The start needs their space [ST-19].
+void Recoverer::RemoveTemporaries() {
+  for (const FileInfo& file : files_) {
+    if (file.id.kind == FileKind::kSnapshotTmp) result_.ops.push_back(UnlinkFile(file.id));
+  }
+  if (!result_.ops.empty()) result_.ops.push_back(SyncDirectory());
+}
+
 // Before anything is written that a program of the version before would misread.
 void Recoverer::RenewIdentity() {
-  if (DirectoryVersionOf(Find({FileKind::kIdentity, 0})->view()) == kDirectoryVersion) return;
+  if (DirectoryVersionOf(found_.identity->view()) == kDirectoryVersion) return;
   AppendIdentity(result_.recovered.identity, &result_.ops);
   result_.ops.push_back(SyncDirectory());
 }
@@ -259,7 +241,7 @@ void Recoverer::RewriteVotes() {
   const Term term = std::max(last_term, result_.votes.hard().term);
   if (term > result_.votes.hard().term) result_.votes.Set({term, ReplicaId(), result_.votes.hard().promise});
   for (const uint32_t slot : {0u, 1u}) {
-    if (Find({FileKind::kVote, slot}) == nullptr) result_.ops.push_back(CreateFile({FileKind::kVote, slot}));
+    if (!found_.votes[slot].has_value()) result_.ops.push_back(CreateFile({FileKind::kVote, slot}));
   }
   // The winner may exist only in the page cache, and a crash must not find both slots half written [ST-01].
   result_.ops.push_back(SyncFile({FileKind::kVote, 1 - first_slot_}));
@@ -280,7 +262,7 @@ void Recoverer::RewriteSnapshot() {
   const FileId file{FileKind::kSnapshot, snapshot_index().value()};
   AppendSnapshotFile(owner_, *result_.recovered.snapshot, &result_.ops);
   result_.ops.push_back(SyncDirectory());
-  result_.ops.push_back(ReadBack(file, 0, Find(file)->size()));
+  result_.ops.push_back(ReadBack(file, 0, std::ranges::find(files_, file, &FileInfo::id)->size));
 }
 
 bool Recoverer::MayReplaceSomething() const {
@@ -314,7 +296,7 @@ void Recoverer::EndSupersededLogs() {
 void Recoverer::ListLeftovers() {
   const auto is_live = [&](uint64_t seq) { return std::ranges::count(result_.wal.segments(), seq, &LiveSegment::seq) > 0; };
   for (const FileInfo& file : files_) {
-    const bool leftover = file.id.kind == FileKind::kIdentityTmp || file.id.kind == FileKind::kSnapshotTmp ||
+    const bool leftover = file.id.kind == FileKind::kIdentityTmp ||
                           (file.id.kind == FileKind::kSegment && !is_live(file.id.seq)) ||
                           (file.id.kind == FileKind::kSnapshot && file.id.seq != snapshot_index().value());
     if (leftover) result_.leftovers.push_back(file.id);
@@ -366,9 +348,19 @@ std::optional<Refusal> FindLostPromise(absl::Span<const FileInfo> files, uint64_
       {"the machine or its disk failed before everything was synced", "replace this member, as if its disk were lost"}};
 }
 
+StartingPoint Recover(const Identity& expect, uint64_t segment_bytes, const FoundFiles& found) {
+  return Recoverer(expect, segment_bytes, found).Run();
+}
+
 StartingPoint Recover(const Identity& expect, uint64_t segment_bytes, absl::Span<const FileInfo> files,
                       absl::Span<const Blob> contents) {
-  return Recoverer(expect, segment_bytes, files, contents).Run();
+  DirectoryReader reader(files);
+  for (std::vector<FileOp> ops; reader.NextBatch(1, &ops); ops.clear()) {
+    std::vector<Blob> reads;
+    for (const FileOp& op : ops) reads.push_back(contents[std::ranges::find(files, op.file, &FileInfo::id) - files.begin()]);
+    reader.Completed(reads);
+  }
+  return Recover(expect, segment_bytes, reader.found());
 }
 
 }  // namespace bramah::storage

@@ -15,6 +15,7 @@
 #include "core/base/probe.h"
 #include "core/base/problem.h"
 #include "core/entry/entry.h"
+#include "core/storage/directory_reader.h"
 #include "core/storage/vote_slots.h"
 #include "core/storage/wal_writer.h"
 
@@ -58,7 +59,8 @@ Problem StaleDirectoryProblem();
 // disk failed while that was not synced. `machine`: as in Boot.
 std::optional<Refusal> FindLostPromise(absl::Span<const FileInfo> files, uint64_t machine);
 
-// `contents` holds the bytes of `files`, in the same order.
+StartingPoint Recover(const Identity& expect, uint64_t segment_bytes, const FoundFiles& found);
+// The same at once. `contents` holds the bytes of `files`, in the same order.
 StartingPoint Recover(const Identity& expect, uint64_t segment_bytes, absl::Span<const FileInfo> files,
                       absl::Span<const Blob> contents);
 

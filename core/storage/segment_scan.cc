@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
-#include <utility>
+#include <string_view>
 
 namespace bramah::storage {
 namespace {
@@ -41,15 +41,14 @@ uint64_t LengthFor(uint64_t at, uint64_t end) {
 }
 
 // The entries of the batch record `batch` at `at`.
-ChainEnd FollowBatch(const Record& batch, uint64_t at, SegmentScan& scan) {
-  const std::string_view bytes = scan.bytes.view();
+ChainEnd FollowBatch(std::string_view bytes, const Record& batch, uint64_t at, SegmentScan& scan) {
   const BatchMark mark = ParseBatchBody(batch);
   scan.mark = std::max(scan.mark, mark.synced_through);
   scan.needs = std::max(scan.needs, LengthFor(at, at + mark.bytes));
   ChainEnd end{at + kBatchRecordBytes, batch.crc};
   const std::string_view written = bytes.substr(0, at + std::min<uint64_t>(mark.bytes, bytes.size() - at));
   while (const std::optional<Record> entry = ChainedAt(written, end.offset, RecordKind::kEntry, end.crc)) {
-    scan.entries.push_back({LogIndex(entry->value), end.offset, entry->body, end.crc});
+    scan.entries.push_back({LogIndex(entry->value), end.offset, Blob(entry->body), end.crc});
     end = {end.offset + entry->whole.size(), entry->crc};
   }
   return end;
@@ -59,8 +58,7 @@ ChainEnd FollowBatch(const Record& batch, uint64_t at, SegmentScan& scan) {
 //
 // The next block is looked at before the next sector, where a directory of version 2 goes on: if that was continued in place, the
 // mark that it ended with is still there.
-uint64_t FollowChain(uint32_t salt, SegmentScan& scan) {
-  const std::string_view bytes = scan.bytes.view();
+uint64_t FollowChain(std::string_view bytes, uint32_t salt, SegmentScan& scan) {
   ChainEnd end{kSegmentHeaderBytes, scan.header->crc};
   for (bool goes_on = true; goes_on;) {
     scan.boundaries.push_back({end.offset, end.crc, scan.entries.size()});
@@ -72,7 +70,7 @@ uint64_t FollowChain(uint32_t salt, SegmentScan& scan) {
       }
       const std::optional<Record> batch = BatchAt(bytes, at, salt);
       if (!batch.has_value() || ParseBatchBody(*batch).previous_crc != end.crc) continue;
-      end = FollowBatch(*batch, at, scan);
+      end = FollowBatch(bytes, *batch, at, scan);
       goes_on = true;
       break;
     }
@@ -82,8 +80,7 @@ uint64_t FollowChain(uint32_t salt, SegmentScan& scan) {
 
 // Looks for batch records from `behind` on, where the chain has ended: one whose mark lies beyond that end proves that synced
 // bytes are damaged [ST-05, ST-06]. Its own offset, the salt and the CRC make a chance hit next to impossible.
-void SearchBehind(uint64_t behind, uint32_t salt, SegmentScan& scan) {
-  const std::string_view bytes = scan.bytes.view();
+void SearchBehind(std::string_view bytes, uint64_t behind, uint32_t salt, SegmentScan& scan) {
   scan.residue = behind < bytes.size() && !AllZeros(bytes.substr(behind));
   if (!scan.residue) return;
   for (uint64_t at = NextSector(behind); at < bytes.size(); at += kSectorBytes) {
@@ -99,16 +96,15 @@ const SegmentScan::Boundary* SegmentScan::FindBoundary(uint64_t offset) const {
   return found != boundaries.end() && found->offset == offset ? &*found : nullptr;
 }
 
-SegmentScan ScanSegment(const Owner& owner, uint64_t seq, uint64_t file_bytes, Blob bytes) {
+SegmentScan ScanSegment(const Owner& owner, uint64_t seq, uint64_t file_bytes, const Blob& bytes) {
   SegmentScan scan;
   scan.seq = seq;
   scan.file_bytes = file_bytes;
-  scan.bytes = std::move(bytes);
   const uint32_t salt = BatchSalt(owner, seq);
-  scan.header = ParseSegmentHeader(scan.bytes.view());
+  scan.header = ParseSegmentHeader(bytes.view());
   if (scan.header.has_value() && (scan.header->owner != owner || scan.header->seq != seq)) scan.header.reset();
   if (scan.header.has_value()) scan.mark = scan.header->previous;
-  SearchBehind(scan.header.has_value() ? FollowChain(salt, scan) : 0, salt, scan);
+  SearchBehind(bytes.view(), scan.header.has_value() ? FollowChain(bytes.view(), salt, scan) : 0, salt, scan);
   return scan;
 }
 

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <string_view>
 #include <vector>
 
 #include "core/base/blob.h"
@@ -17,7 +16,7 @@ struct SegmentScan {
   struct Entry {
     LogIndex index;
     uint64_t offset = 0;     // of the record
-    std::string_view bytes;  // into `bytes` below
+    Blob bytes;
     uint32_t seed = 0;       // CRC of the record before
   };
   // A place where a batch ends: the log may continue from here, in this segment or in another one.
@@ -29,7 +28,6 @@ struct SegmentScan {
 
   uint64_t seq = 0;
   uint64_t file_bytes = 0;
-  Blob bytes;  // without the untouched end of the file, perhaps
   std::optional<SegmentHeader> header;  // none: never used, damaged, or of another owner
   std::vector<Entry> entries;           // as written; a later one may supersede an earlier one
   std::vector<Boundary> boundaries;     // the header's end first; the last one is the end of the chain
@@ -43,7 +41,7 @@ struct SegmentScan {
 };
 
 // `seq` is the number in the file's name, `owner` the directory's; `bytes` is what a read of all `file_bytes` returned.
-SegmentScan ScanSegment(const Owner& owner, uint64_t seq, uint64_t file_bytes, Blob bytes);
+SegmentScan ScanSegment(const Owner& owner, uint64_t seq, uint64_t file_bytes, const Blob& bytes);
 
 }  // namespace bramah::storage
 

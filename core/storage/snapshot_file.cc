@@ -59,6 +59,12 @@ std::optional<raft::Snapshot> ParseSnapshotFile(const Owner& owner, LogIndex ind
   return std::move(found->snapshot);
 }
 
+bool IsSnapshotFile(const Owner& owner, const raft::Snapshot& snapshot, std::string_view bytes) {
+  const Blob header = EncodeSnapshotHeader(owner, snapshot.meta, snapshot.state.size(), snapshot.state.checksum());
+  return bytes.size() == header.size() + snapshot.state.size() && bytes.starts_with(header.view()) &&
+         snapshot.state.Has(0, bytes.substr(header.size()));
+}
+
 void AppendSnapshotFile(const Owner& owner, const raft::Snapshot& snapshot, std::vector<FileOp>* ops) {
   const FileId temporary{FileKind::kSnapshotTmp, snapshot.meta.index.value()};
   const Blob header = EncodeSnapshotHeader(owner, snapshot.meta, snapshot.state.size(), snapshot.state.checksum());
@@ -69,11 +75,12 @@ void AppendSnapshotFile(const Owner& owner, const raft::Snapshot& snapshot, std:
   ops->push_back(RenameFile(temporary, {FileKind::kSnapshot, snapshot.meta.index.value()}));
 }
 
-SnapshotWriter::SnapshotWriter(const Owner& owner, raft::Snapshot snapshot)
+SnapshotWriter::SnapshotWriter(const Owner& owner, raft::Snapshot snapshot, uint64_t chunk_bytes)
     : snapshot_(std::move(snapshot)),
       header_(EncodeSnapshotHeader(owner, snapshot_.meta, snapshot_.state.size(), snapshot_.state.checksum())),
       file_{FileKind::kSnapshot, snapshot_.meta.index.value()},
-      temporary_{FileKind::kSnapshotTmp, snapshot_.meta.index.value()} {}
+      temporary_{FileKind::kSnapshotTmp, snapshot_.meta.index.value()},
+      chunk_bytes_(chunk_bytes) {}
 
 void SnapshotWriter::NextBatch(std::vector<FileOp>* ops) {
   BRAMAH_CHECK(state_ == State::kWriting);
@@ -83,7 +90,7 @@ void SnapshotWriter::NextBatch(std::vector<FileOp>* ops) {
     ops->push_back(RenameFile(temporary_, file_));
     ops->push_back(SyncDirectory());
   }
-  reading_ = std::min(total() - verified_, kSnapshotChunkBytes);
+  reading_ = std::min(total() - verified_, chunk_bytes_);
   ops->push_back(ReadBack(file_, verified_, reading_));
 }
 
@@ -94,8 +101,8 @@ void SnapshotWriter::AppendChunk(std::vector<FileOp>* ops) {
     ops->push_back(WriteFile(temporary_, 0, header_));
     written_ = header_.size();
   }
-  for (const uint64_t end = written_ + kSnapshotChunkBytes; written_ < std::min(total(), end);) {
-    Blob piece = snapshot_.state.PartOfPiece(written_ - header_.size(), kSnapshotChunkBytes);
+  for (const uint64_t end = written_ + chunk_bytes_; written_ < std::min(total(), end);) {
+    Blob piece = snapshot_.state.PartOfPiece(written_ - header_.size(), chunk_bytes_);
     const uint64_t offset = written_;
     written_ += piece.size();
     ops->push_back(WriteFile(temporary_, offset, std::move(piece)));

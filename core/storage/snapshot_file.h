@@ -28,6 +28,8 @@ struct OwnedSnapshot {
 std::optional<OwnedSnapshot> ReadSnapshotFile(std::string_view bytes);
 // Null unless `bytes` is a whole, undamaged snapshot file of `owner` whose index is `index`.
 std::optional<raft::Snapshot> ParseSnapshotFile(const Owner& owner, LogIndex index, std::string_view bytes);
+// Whether `bytes` is the file of that snapshot. It makes no copy.
+bool IsSnapshotFile(const Owner& owner, const raft::Snapshot& snapshot, std::string_view bytes);
 // These are the parts of a file whose state has not been checked.
 struct SnapshotParts {
   Owner owner;
@@ -52,10 +54,14 @@ class SnapshotWriter {
     kDifferent,  // the disk returned something else
   };
 
-  SnapshotWriter(const Owner& owner, raft::Snapshot snapshot);
+  // `chunk_bytes`: what one batch writes or reads back.
+  SnapshotWriter(const Owner& owner, raft::Snapshot snapshot, uint64_t chunk_bytes);
 
   State state() const { return state_; }
   const raft::SnapshotMeta& meta() const { return snapshot_.meta; }
+  uint64_t state_bytes() const { return snapshot_.state.size(); }
+  // Of writing and reading back together.
+  uint64_t percent_left() const { return 100 - 50 * (written_ + verified_) / total(); }
   // REQUIRES: state() == kWriting and no batch in flight.
   void NextBatch(std::vector<FileOp>* ops);
   // `reads` are those of the batch.
@@ -72,6 +78,7 @@ class SnapshotWriter {
   Blob header_;
   FileId file_;
   FileId temporary_;
+  uint64_t chunk_bytes_;
   State state_ = State::kWriting;
   uint64_t written_ = 0;   // bytes given to the disk
   uint64_t verified_ = 0;  // bytes read back

@@ -18,8 +18,6 @@ constexpr Duration kLogSyncEvery = kSecond;
 constexpr uint64_t kSegmentBytesMin = 4 * kBlockBytes;
 constexpr uint64_t kSegmentBytesMax = 1 << 30;
 
-bool IsTemporary(FileKind kind) { return kind == FileKind::kIdentityTmp || kind == FileKind::kSnapshotTmp; }
-
 bool IsSync(const FileOp& op) { return op.kind == FileOp::kSyncData || op.kind == FileOp::kSyncDir; }
 
 bool IsLogSync(const FileOp& op) { return op.kind == FileOp::kSyncData && op.file.kind == FileKind::kSegment; }
@@ -50,7 +48,8 @@ Problem DescribeFailure(absl::Span<const FileOp> ops, const DiskFailed& failed) 
 
 }  // namespace
 
-Storage::Storage(const Options* options) : options_(options), syncs_late_(options->durability != Durability::kAlways) {}
+Storage::Storage(const Options* options)
+    : options_(options), reader_(options->batch_bytes), syncs_late_(options->durability != Durability::kAlways) {}
 
 uint64_t Storage::SegmentBytes() const {
   const uint64_t bytes = std::clamp(std::min(options_->segment_bytes, budget_.part()), kSegmentBytesMin, kSegmentBytesMax);
@@ -61,28 +60,39 @@ uint64_t Storage::SegmentBytes() const {
 
 void Storage::Boot(Time, const bramah::Boot& boot, Effects& out) {
   BRAMAH_CHECK(phase_ == Phase::kNew && boot.expect != nullptr);
-  expect_ = *boot.expect;
+  start_.expect = *boot.expect;
   machine_ = boot.machine;
-  budget_ = Budget(boot.volume_bytes);
+  start_.volume_bytes = boot.volume_bytes;
+  SetRoom(boot.room_bytes == 0 ? start_.volume_bytes : boot.room_bytes);
   if (boot.files.empty()) {
-    StartFrom(Format(expect_, boot.seed, SegmentBytes()), out);
+    StartFrom(Format(start_.expect, boot.seed, SegmentBytes()), out);
     return;
   }
   phase_ = Phase::kReading;
-  files_.assign(boot.files.begin(), boot.files.end());
-  std::vector<FileOp>& ops = bulk_.Next();
-  for (const FileInfo& file : files_) ops.push_back(ReadFile(file.id, 0, IsTemporary(file.id.kind) ? 0 : file.size));
-  bulk_.Issue(out);
+  start_.directory = DirectoryReader(boot.files);
+  ReadDirectory(out);
+}
+
+// With less than the least room a replica cannot work, and waits for space [ST-09].
+void Storage::SetRoom(uint64_t bytes) {
+  const uint64_t least = std::min(start_.volume_bytes, 64 * kSegmentBytesMin);
+  budget_ = Budget(start_.volume_bytes == 0 ? 0 : std::max(bytes, least), options_->log_bytes);
+}
+
+void Storage::ReadDirectory(Effects& out) {
+  if (start_.directory.NextBatch(options_->log_bytes / 4, &bulk_.Next())) return bulk_.Issue(out);
+  StartFrom(Recover(start_.expect, SegmentBytes(), start_.directory.found()), out);
 }
 
 void Storage::StartFrom(StartingPoint start, Effects& out) {
-  if (!start.refusal.has_value()) start.refusal = FindLostPromise(files_, machine_);
+  const std::vector<FileInfo> files = std::exchange(start_.directory, {}).found().files;
+  if (!start.refusal.has_value()) start.refusal = FindLostPromise(files, machine_);
   if (start.refusal.has_value()) {
     Halt(start.refusal->why, start.refusal->problem, out);
     return;
   }
-  MarkUnsynced(&start.ops);
-  for (const FileInfo& file : files_) {
+  MarkUnsynced(files, &start.ops);
+  for (const FileInfo& file : files) {
     if (file.id.kind == FileKind::kMark) SetMark(static_cast<Mark>(file.id.seq));
   }
   out.probes().Merge(start.probes);
@@ -92,33 +102,30 @@ void Storage::StartFrom(StartingPoint start, Effects& out) {
   wal_ = std::move(start.wal);
   next_segment_ = start.next_segment;
   for (const FileId file : start.leftovers) reclaimer_.Remove(file);
-  if (recovered_.snapshot.has_value()) snapshot_index_ = recovered_.snapshot->meta.index;
-  files_.clear();
+  if (recovered_.snapshot.has_value()) {
+    snapshot_index_ = recovered_.snapshot->meta.index;
+    snapshot_bytes_ = recovered_.snapshot->state.size();
+  }
   phase_ = Phase::kSettling;
   bulk_.Next() = std::move(start.ops);
   bulk_.Issue(out);
 }
 
 // Before anything is confirmed that is not synced, the directory tells of it. What was found there is durable by then.
-void Storage::MarkUnsynced(std::vector<FileOp>* ops) const {
+void Storage::MarkUnsynced(absl::Span<const FileInfo> files, std::vector<FileOp>* ops) const {
   const size_t before = ops->size();
   if (syncs_late_) {
     ops->push_back(CreateFile({FileKind::kUnsynced, machine_}));
   } else {
-    for (const FileInfo& file : files_) {
+    for (const FileInfo& file : files) {
       if (file.id.kind == FileKind::kUnsynced) ops->push_back(UnlinkFile(file.id));
     }
   }
   if (ops->size() != before) ops->push_back(SyncDirectory());
 }
 
-void Storage::ReadingDone(absl::Span<const Blob> reads, Effects& out) {
-  BRAMAH_CHECK(reads.size() == files_.size());
-  StartFrom(Recover(expect_, SegmentBytes(), files_, reads), out);
-}
-
 void Storage::SettlingDone(absl::Span<const Blob> reads, Effects& out) {
-  if (!reads.empty() && !ParseSnapshotFile(owner_, snapshot_index_, reads[0].view()).has_value()) {
+  if (!reads.empty() && !IsSnapshotFile(owner_, *recovered_.snapshot, reads[0].view())) {
     HaltReadsDifferently(snapshot_index_, out);
     return;
   }
@@ -181,8 +188,9 @@ void Storage::BulkDone(Time now, absl::Span<const Blob> reads, Effects& out) {
   SetLacks(lacks_ & ~kBulkLacks, out);
   switch (bulk_job_) {
     case BulkJob::kRecovery:
-      phase_ == Phase::kReading ? ReadingDone(reads, out) : SettlingDone(reads, out);
-      return;
+      if (phase_ != Phase::kReading) return SettlingDone(reads, out);
+      start_.directory.Completed(reads);
+      return ReadDirectory(out);
     case BulkJob::kSpare:
       spare_ = preparing_;
       SetLacks(lacks_ & ~kSpareLacks, out);
@@ -228,6 +236,7 @@ void Storage::FinishSnapshot() {
   if (before && before != snapshot_index_) {
     before == reader_.damaged_snapshot() ? reclaimer_.Remove({FileKind::kSnapshot, before.value()}) : reclaimer_.Replace(before);
   }
+  snapshot_bytes_ = snapshot_writer_->state_bytes();
   reader_.SnapshotReplaced();
   expected_.index = LogIndex();
   TakeCovered();
@@ -334,7 +343,7 @@ void Storage::Append(LogIndex first, absl::Span<const raft::Entry> entries) {
 void Storage::SaveSnapshot(Time, const raft::Snapshot& snapshot, Effects&) {
   BRAMAH_CHECK(ready() && !saving());
   BRAMAH_CHECK(snapshot.meta.index >= snapshot_index_ && snapshot.meta.index <= durable_index());
-  expected_.log_max = std::min(expected_.log_max, budget_.log_max(snapshot.state.size()));
+  expected_.bytes = std::max(expected_.bytes, snapshot.state.size());
   BeginSnapshot(snapshot);
 }
 
@@ -347,7 +356,7 @@ void Storage::InstallSnapshot(Time, const raft::Snapshot& snapshot, Effects&) {
 
 void Storage::BeginSnapshot(const raft::Snapshot& snapshot) {
   reclaimer_.RemoveReserve();
-  snapshot_writer_.emplace(owner_, snapshot);
+  snapshot_writer_.emplace(owner_, snapshot, options_->batch_bytes);
 }
 
 After Storage::Need(Term term, LogIndex upto) const {
@@ -360,7 +369,18 @@ After Storage::Need(Term term, LogIndex upto) const {
 
 bool Storage::WantsSegmentsBack() const {
   const std::vector<uint64_t>& kept = reclaimer_.covered();
-  return lacks_room() || kept.size() * SegmentBytes() > budget_.log_compacted() || (!kept.empty() && kept[0] <= reader_.damaged_segment());
+  const bool too_many = kept.size() * SegmentBytes() > budget_.log_kept(snapshot_bytes_, log_bytes());
+  return lacks_room() || too_many || (!kept.empty() && kept[0] <= reader_.damaged_segment());
+}
+
+// The log may take half of its remaining room at once, and the other half in step with the snapshot. Writers thus slow down, and
+// none waits for the whole snapshot [ST-22].
+bool Storage::LogAwaitsSnapshot() const {
+  if (!expected_.index || expected_.index > durable_index()) return false;
+  const uint64_t most = budget_.log_max(expected_.bytes);
+  const uint64_t half = (most - std::min(most, expected_.log)) / 2;
+  const uint64_t percent_left = saving() ? snapshot_writer_->percent_left() : 100;
+  return log_bytes() >= most - half * percent_left / 100;
 }
 
 // --------------------------------------------------------------------------------------------------------------- batches
@@ -401,15 +421,17 @@ void Storage::FlushLog(Effects& out) {
   if (!ops.empty()) log_.Issue(out);
 }
 
-// A log batch may wait for its segment, so the spare goes first. Removals come before the next snapshot, which may have the name
-// of a damaged one that goes.
+// A log batch may wait for its segment, so the spare goes first, but never twice in a row: under a heavy load one is always
+// needed [ST-22]. Reads and snapshots take turns too. Removals come before the next snapshot, which may have the name of a
+// damaged one that goes.
 void Storage::FlushBulk(Time now, Effects& out) {
   if (!bulk_.idle()) return;
   reclaimer_.RemoveCovered(reader_, wal_.index());
   std::vector<FileOp>& ops = bulk_.Next();
+  const bool saves = saving() && snapshot_pace_.next_at == kNever && snapshot_writer_->state() == SnapshotWriter::State::kWriting;
   if (WriteMarks(&ops)) {
     bulk_job_ = BulkJob::kMarks;
-  } else if (PrepareSpare(&ops)) {
+  } else if (bulk_job_ != BulkJob::kSpare && PrepareSpare(&ops)) {
     bulk_job_ = BulkJob::kSpare;
   } else if (SyncLog(&ops)) {
     bulk_job_ = BulkJob::kLogSync;
@@ -418,13 +440,15 @@ void Storage::FlushBulk(Time now, Effects& out) {
     bulk_job_ = BulkJob::kUnmarking;
   } else if (reclaimer_.NextBatch(&ops)) {
     bulk_job_ = BulkJob::kRemoval;
-  } else if (reader_.NextBatch(wal_.index(), snapshot_index_, &ops)) {
+  } else if (!(saves && bulk_job_ == BulkJob::kRead) && reader_.NextBatch(wal_.index(), snapshot_index_, &ops)) {
     bulk_job_ = BulkJob::kRead;
     SOMETIMES(out.probes(), kSnapshotFromDisk, ops.front().file.kind == FileKind::kSnapshot);
-  } else if (saving() && snapshot_pace_.next_at == kNever && snapshot_writer_->state() == SnapshotWriter::State::kWriting) {
+  } else if (saves) {
     bulk_job_ = BulkJob::kSnapshot;
     snapshot_pace_.began = now;
     snapshot_writer_->NextBatch(&ops);
+  } else if (PrepareSpare(&ops)) {
+    bulk_job_ = BulkJob::kSpare;
   }
   if (!ops.empty()) bulk_.Issue(out);
 }

@@ -15,6 +15,7 @@
 #include "core/api/step.h"
 #include "core/entry/entry.h"
 #include "core/storage/budget.h"
+#include "core/storage/directory_reader.h"
 #include "core/storage/lane_queue.h"
 #include "core/storage/reader.h"
 #include "core/storage/reclaimer.h"
@@ -30,6 +31,8 @@ struct Options {
   Duration idle_mark_after = 10 * kMillisecond;  // a mark-only batch makes the tail's durability known [ST-05]
   Durability durability = Durability::kAlways;
   uint64_t resident_bytes = 4 << 20;  // of applied entries, and of a snapshot, that Raft also keeps in memory [D-107]
+  uint64_t batch_bytes = kSnapshotChunkBytes;  // what one batch writes of a snapshot, or reads
+  uint64_t log_bytes = Budget::kLogBytes;      // as in Budget
 };
 
 class Storage {
@@ -69,7 +72,7 @@ class Storage {
   void Append(LogIndex first, absl::Span<const raft::Entry> entries);
   // A snapshot of entry `index` is being made for SaveSnapshot. The log leaves room for it [ST-19]. `bytes`: about its size, or
   // that of the present snapshot if that is larger.
-  void ExpectSnapshot(LogIndex index, uint64_t bytes) { expected_ = {index, budget_.log_max(bytes)}; }
+  void ExpectSnapshot(LogIndex index, uint64_t bytes) { expected_ = {index, bytes, log_bytes()}; }
   // Makes `snapshot` durable on the bulk lane: temporary file in chunks, sync, rename, directory sync, read back and verify; then
   // removes what it makes unnecessary (the previous snapshot and the log it needs stay until the new one is verified [ST-17]). The
   // space of the previous one is kept for the next [ST-10].
@@ -96,15 +99,15 @@ class Storage {
   LogIndex snapshot_index() const { return snapshot_index_; }
 
   // ---- room [ST-19, ST-20]
+  // As in DiskRoom.
+  void SetRoom(uint64_t bytes);
   const Budget& budget() const { return budget_; }
   // The size of the log's segments, without the current one.
   uint64_t log_bytes() const { return wal_.closed_bytes(); }
   // So many entries wait to be written that no more should be taken.
   bool backlogged() const { return wal_.buffered_bytes() >= budget_.backlog(); }
-  // The log gets no new segment until the expected snapshot is durable, so that should not pause.
-  bool LogAwaitsSnapshot() const {
-    return expected_.index && expected_.index <= durable_index() && log_bytes() >= expected_.log_max;
-  }
+  // The log gets no new segment until the expected snapshot has advanced, so that should not pause.
+  bool LogAwaitsSnapshot() const;
   // Since when entries have waited for the disk, or when it last completed a batch if that is later. A batch of the bulk
   // lane does not count while there is no room. kNever: no entry waits, or the disk has nothing to do.
   Time waiting_since() const { return waiting_since_; }
@@ -134,8 +137,8 @@ class Storage {
   static constexpr uint8_t BitOf(Mark mark) { return static_cast<uint8_t>(1 << static_cast<int>(mark)); }
 
   void StartFrom(StartingPoint start, Effects& out);
-  void MarkUnsynced(std::vector<FileOp>* ops) const;
-  void ReadingDone(absl::Span<const Blob> reads, Effects& out);
+  void MarkUnsynced(absl::Span<const FileInfo> files, std::vector<FileOp>* ops) const;
+  void ReadDirectory(Effects& out);
   void SettlingDone(absl::Span<const Blob> reads, Effects& out);
   void LogDone(Effects& out);
   void BulkDone(Time now, absl::Span<const Blob> reads, Effects& out);
@@ -166,9 +169,12 @@ class Storage {
   BulkJob bulk_job_ = BulkJob::kRecovery;
 
   // Recovery.
-  Identity expect_;
+  struct {
+    Identity expect;
+    uint64_t volume_bytes = 0;
+    DirectoryReader directory;
+  } start_;
   uint64_t machine_ = 0;  // as in Boot
-  std::vector<FileInfo> files_;
   Recovered recovered_;
 
   Owner owner_;
@@ -181,9 +187,11 @@ class Storage {
   Spare preparing_;              // REQUIRES bulk_job_ == kSpare
 
   LogIndex snapshot_index_;
+  uint64_t snapshot_bytes_ = 0;
   struct {
     LogIndex index;        // none: no snapshot of this replica's own is under way
-    uint64_t log_max = 0;  // the bytes that it leaves to the log
+    uint64_t bytes = 0;    // as in ExpectSnapshot
+    uint64_t log = 0;      // the size of the log when it began
   } expected_;
   std::optional<SnapshotWriter> snapshot_writer_;
   Install install_ = Install::kNo;

@@ -1,6 +1,7 @@
 // Storage from outside: what was appended comes back, tickets and durability, group commit, rolling, snapshots, the idle mark.
 #include "core/storage/storage.h"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -355,10 +356,67 @@ TEST_F(StorageTest, ReplacedPartsOfABacklogAreNotDurableAndKeepTheirTickets) {
   EXPECT_EQ(PayloadsOf(storage().TakeRecovered()), (Payloads{std::string(3'000, 'x'), "new"}));
 }
 
+// [ST-22]
+TEST_F(StorageTest, ASnapshotIsWrittenAlthoughTheLogAlwaysNeedsItsNextSegment) {
+  driver_.BootFully();
+  driver_.Append(1, {MakeEntry(1, "a")});
+  driver_.RunAll();
+  driver_.Append(2, {MakeEntry(1, std::string(10'000, 'x'))});
+  driver_.SaveSnapshot(MakeSnapshot(1, 1, "state"));
+  for (uint64_t index = 3; index < 40 && storage().saving(); ++index) {
+    driver_.Append(index, {MakeEntry(1, std::string(10'000, 'x'))});
+    driver_.RunBatch(Lane::kBulk);
+    driver_.RunBatch(Lane::kLog);
+    driver_.Advance(kSecond);
+  }
+  EXPECT_EQ(storage().snapshot_index(), LogIndex(1));
+}
+
+// [ST-22]
+TEST_F(StorageTest, AStartReadsALongLogAFewSegmentsAtATime) {
+  driver_.BootFully();
+  for (uint64_t index = 1; index <= 20; ++index) {
+    driver_.Append(index, {MakeEntry(1, std::string(10'000, 'x'))});
+    driver_.RunAll();
+  }
+  options_.log_bytes = 8 * options_.segment_bytes;
+  driver_.Boot(2);
+  while (!storage().ready()) {
+    const size_t before = driver_.history().size();
+    ASSERT_TRUE(driver_.RunBatch(Lane::kBulk));
+    const auto reads_segment = [](const FileOp& op) { return op.kind == FileOp::kRead && op.file.kind == FileKind::kSegment; };
+    EXPECT_LE(std::ranges::count_if(absl::MakeConstSpan(driver_.history()).subspan(before), reads_segment), 2);
+  }
+  EXPECT_EQ(storage().TakeRecovered().entries.size(), 20U);
+}
+
+// [ST-19]
+TEST_F(StorageTest, AStartRemovesAnUnfinishedSnapshotBeforeItWritesAnything) {
+  driver_.BootFully();
+  disk_.Put({FileKind::kSnapshotTmp, 7}, "unfinished");
+  const size_t before = driver_.history().size();
+  Reboot();
+  const auto changes = [](const FileOp& op) { return op.kind != FileOp::kRead; };
+  const absl::Span<const FileOp> ops = absl::MakeConstSpan(driver_.history()).subspan(before);
+  EXPECT_EQ(std::ranges::find_if(ops, changes)->kind, FileOp::kUnlink);
+  EXPECT_FALSE(disk_.Has({FileKind::kSnapshotTmp, 7}));
+}
+
+// [ST-19]
+TEST_F(StorageTest, TheLimitOfTheStateFollowsTheFreeSpace) {
+  driver_.SetVolume(1 << 30);
+  driver_.BootFully();
+  EXPECT_EQ(storage().budget().state(/*for_lock=*/false), 256U << 20);
+  storage().SetRoom(64 << 20);
+  EXPECT_EQ(storage().budget().state(/*for_lock=*/false), 16U << 20);
+  storage().SetRoom(1);
+  EXPECT_EQ(storage().budget().state(/*for_lock=*/false), 256U << 10);
+}
+
 // [ST-19]
 class LogBesideSnapshotTest : public StorageTest, public testing::WithParamInterface<uint64_t> {};
 
-TEST_P(LogBesideSnapshotTest, WaitsOnlyWhenItHasUsedWhatTheSnapshotLeaves) {
+TEST_P(LogBesideSnapshotTest, TakesHalfOfWhatTheSnapshotLeavesBeforeThatIsWritten) {
   constexpr uint64_t kPart = 16 << 10;
   driver_.SetVolume(64 * kPart);
   driver_.BootFully();
@@ -369,7 +427,7 @@ TEST_P(LogBesideSnapshotTest, WaitsOnlyWhenItHasUsedWhatTheSnapshotLeaves) {
     driver_.RunAll();
   }
   EXPECT_TRUE(storage().LogAwaitsSnapshot());
-  EXPECT_EQ(storage().log_bytes(), (25 - GetParam()) * kPart);
+  EXPECT_EQ(storage().log_bytes(), (26 - GetParam()) / 2 * kPart);
   driver_.SaveSnapshot(MakeSnapshot(10, 1, "state"));
   driver_.RunAll();
   EXPECT_EQ(storage().durable_index(), LogIndex(last));

@@ -100,7 +100,7 @@ class Replica {
   // The budget of writes in flight of both ports [D-65]. It starts anew with each mastership.
   virtual bool HasRoom(SessionId session, uint64_t bytes) const = 0;
   // Returns whether the master keeps writes out of its log because a disk lags or too many are uncommitted [ST-19, ST-20].
-  virtual bool WaitsForDisk() const = 0;
+  virtual bool WaitsForDisk(uint64_t bytes) const = 0;
   // By how many bytes the state may still grow on the master's volume [ST-19].
   virtual uint64_t RoomToGrow(bool for_lock) const = 0;
   virtual void BeginWrite(SessionId session, uint64_t bytes) = 0;

@@ -148,7 +148,7 @@ bool Service::HasBudget(const Context& ctx, SessionId share, uint64_t bytes) con
 }
 
 bool Service::MayPropose(const Context& ctx, SessionId share, uint64_t bytes) const {
-  return HasBudget(ctx, share, bytes) && !ctx.replica.WaitsForDisk();
+  return HasBudget(ctx, share, bytes) && !ctx.replica.WaitsForDisk(bytes);
 }
 
 // A connection with writes in flight is woken by its next response.

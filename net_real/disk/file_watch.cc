@@ -62,13 +62,14 @@ std::optional<FileId> FileWatch::FindLost() {
   return std::nullopt;
 }
 
-void FileWatch::Start(std::function<void(FileId)> lost) {
-  thread_ = std::jthread([this, lost = std::move(lost)](const std::stop_token& stop) {
+void FileWatch::Start(std::function<void(FileId)> lost, std::function<void()> also) {
+  thread_ = std::jthread([this, lost = std::move(lost), also = std::move(also)](const std::stop_token& stop) {
     std::mutex mutex;
     std::unique_lock lock(mutex);
     std::condition_variable_any stopped;
     do {
       if (const std::optional<FileId> file = FindLost()) return lost(*file);
+      also();
     } while (!stopped.wait_for(lock, stop, std::chrono::seconds(1), [&stop] { return stop.stop_requested(); }));
   });
 }

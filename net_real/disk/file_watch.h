@@ -30,8 +30,9 @@ class FileWatch {
 
   // Returns a file that has lost its name. It may block on the disk. One thread may call it, beside that of the two above.
   std::optional<FileId> FindLost();
-  // Calls FindLost every second on a thread of its own, until Stop or until `lost` has been called.
-  void Start(std::function<void(FileId)> lost);
+  // Calls FindLost every second on a thread of its own, until Stop or until `lost` has been called. `also` is further
+  // work for that thread, which may block on the disk too.
+  void Start(std::function<void(FileId)> lost, std::function<void()> also = [] {});
   void Stop() { thread_ = std::jthread(); }
 
  private:

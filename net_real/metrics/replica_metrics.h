@@ -2,8 +2,10 @@
 #ifndef BRAMAH_NET_REAL_METRICS_REPLICA_METRICS_H_
 #define BRAMAH_NET_REAL_METRICS_REPLICA_METRICS_H_
 
+#include <array>
 #include <cstdint>
 #include <map>
+#include <string>
 
 #include "core/base/time.h"
 #include "core/wire/kinds.h"
@@ -22,6 +24,22 @@ struct Tally {
   void Hear(const Message& message);
 };
 
+// A histogram for the path of every request, where the atomic additions of prometheus::Histogram would cost too much.
+class Latencies {
+ public:
+  void Observe(Duration latency);
+  // In seconds.
+  prometheus::ClientMetric::Histogram Collect() const;
+
+ private:
+  static constexpr std::array<Duration, 11> kBounds = {
+      100 * kMicrosecond, 300 * kMicrosecond, kMillisecond, 3 * kMillisecond, 10 * kMillisecond, 30 * kMillisecond,
+      100 * kMillisecond, 300 * kMillisecond, kSecond,      3 * kSecond,      10 * kSecond};
+
+  std::array<uint64_t, kBounds.size() + 1> counts_ = {};
+  double sum_ = 0;  // nanoseconds
+};
+
 // Whose replicas answer at most of the endpoints in --members.
 enum class ListedCell : uint8_t { kOwn, kUnknown, kOther };
 
@@ -36,8 +54,13 @@ struct ReplicaMetrics {
   uint64_t plaintext_connections = 0;  // of these
   uint64_t locks = 0;        // held, of the cell
   uint64_t lock_delays = 0;  // pending
+  uint64_t lock_waiters = 0;
+  Duration oldest_hold = 0;
+  std::map<std::string, int64_t> due_clients;  // as in ServerTls
   ListedCell listed = ListedCell::kOwn;  // set by whoever has asked them
   Tally tally;
+  prometheus::ClientMetric::Histogram reads;      // how long requests were here; seconds
+  prometheus::ClientMetric::Histogram writes;
   prometheus::ClientMetric::Histogram log_syncs;  // seconds
   prometheus::ClientMetric::Histogram failovers;  // that ended with this replica as master; seconds
 };

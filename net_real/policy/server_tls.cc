@@ -69,6 +69,16 @@ void ServerTls::Leave(ConnId conn) {
   proxies_.erase(conn);
 }
 
+void ServerTls::NoteClient(const TlsIdentity& peer, system_clock::time_point now, bool is_new) {
+  constexpr size_t kDueClientsMax = 100;  // Each is a time series.
+  if (peer.serves()) return;
+  if (now < peer.validity().NoticeAt(kRenewalNotice)) {
+    if (is_new) due_clients_.erase(peer.principal);
+  } else if (due_clients_.size() < kDueClientsMax) {
+    due_clients_[peer.principal] = SecondsOf(peer.end);
+  }
+}
+
 void ServerTls::EnterProxy(ConnId conn, const TlsIdentity& proxy) {
   proxies_[conn].set_name(proxy.proxy);
   proxies_[conn].mutable_tls()->set_begin_s(SecondsOf(proxy.begin));
@@ -84,6 +94,7 @@ void ServerTls::ReportProxies(v1::StatusReply& status) const {
 }
 
 void ServerTls::Look(system_clock::time_point now) {
+  std::erase_if(due_clients_, [now](const auto& client) { return client.second < SecondsOf(now - std::chrono::days(1)); });
   const std::string news = directory_.Refresh(Now());
   if (!news.empty()) tell_(news);
   WarnOfEnd(now);

@@ -52,6 +52,12 @@ class ServerTls {
   void ReportProxies(v1::StatusReply& status) const;
   size_t plaintext_connections() const { return plaintext_.size(); }
 
+  // Call this when a peer connects (`is_new`), and at each Look while it is connected.
+  void NoteClient(const TlsIdentity& peer, std::chrono::system_clock::time_point now, bool is_new);
+  // The principals that use a certificate which is due for renewal, with its end in Unix time. A principal stays in the list
+  // until it connects with a later certificate, or until a day after that end.
+  const std::map<std::string, int64_t>& due_clients() const { return due_clients_; }
+
   // To be called every TlsDirectory::kLookEvery.
   void Look(std::chrono::system_clock::time_point now);
   // Why the owner of that certificate may not stay connected, cause and remedy; empty: he may.
@@ -76,6 +82,7 @@ class ServerTls {
   std::map<ConnId, std::pair<uint32_t, std::string>> plaintext_;  // a replica's number, or 0 and a principal
   std::optional<int64_t> warned_;                                 // of how many days, or hours since the end, as negative numbers
   std::map<ConnId, v1::ProxyTls> proxies_;
+  std::map<std::string, int64_t> due_clients_;
   WarningLimiter refusals_;
 };
 

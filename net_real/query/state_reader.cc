@@ -65,7 +65,6 @@ class StateReader : public ConnectionOwner {
     next == admin::Download::Next::kDone ? Finish(std::nullopt) : Ask();
   }
 
-  void OnWritable(ConnId) override {}
   void OnDown(ConnId, CloseReason) override {
     if (visitor_.refusal() != nullptr) refusal_ = visitor_.refusal()->reason();
     Finish(Lost("the connection to the replica at " + endpoint_ + " was lost"));

@@ -120,7 +120,6 @@ class Asker : public ConnectionOwner {
     Finish();
   }
 
-  void OnWritable(ConnId) override {}
   void OnDown(ConnId conn, CloseReason) override {
     ReplicaStatus& answer = queries_[conn.value() - 1].answer;
     if (const v1::Farewell* const why = visitor_.refusal()) {

@@ -218,7 +218,6 @@ void Connection::Queue(std::string_view frame) {
   if (owner_ == nullptr || overflowed_ || IsCut()) return;
   filling_.append(frame);
   CountUnread();
-  if (unread() > kQueueBytesLow) was_full_ = true;
   const auto kind = static_cast<MessageKind>(frame.size() > kFrameHeaderBytes ? frame[kFrameHeaderBytes] : 0);
   if (kind == MessageKind::kRelay) relays_ = true;
   const size_t most = relays_ ? share_->limits.unread_relayed : share_->limits.unread;
@@ -254,14 +253,8 @@ void Connection::OnWritten() {
   if (writing_.capacity() > kIdleBytes) writing_.shrink_to_fit();
   CountUnread();
   Flush();
-  if (owner_ == nullptr) {
-    std::error_code ignored;
-    if (writing_.empty()) socket_.shutdown(tcp::socket::shutdown_send, ignored);
-    return;
-  }
-  if (!was_full_ || unread() > kQueueBytesLow) return;
-  was_full_ = false;
-  owner_->OnWritable(id_);
+  std::error_code ignored;
+  if (owner_ == nullptr && writing_.empty()) socket_.shutdown(tcp::socket::shutdown_send, ignored);
 }
 
 // ----------------------------------------------------------------------------------------------------------------- the end

@@ -34,8 +34,6 @@ class ConnectionOwner {
   virtual void OnRead() {}
   // `message` is borrowed for the call.
   virtual void OnMessage(ConnId conn, const Message& message) = 0;
-  // The queue fell below its low-water mark after it had been above.
-  virtual void OnWritable(ConnId conn) = 0;
   // Last call for this connection.
   virtual void OnDown(ConnId conn, CloseReason why) = 0;
 
@@ -73,7 +71,6 @@ struct ConnectionShare {
 // Lives on the thread of its io_context, kept alive by its pending operations.
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
-  static constexpr size_t kQueueBytesLow = 1 << 20;
   static constexpr Duration kHandshakeMax = 2 * kSecond;
   static constexpr Duration kFarewellMax = kSecond;  // for the peer to read what was sent before a close
 
@@ -157,7 +154,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool finished_ = true;
   Time heard_at_ = 0;
   Time begun_at_ = 0;
-  bool was_full_ = false;
   bool relays_ = false;      // it has carried a Relay, or a ZkSegment without a link window
   bool overflowed_ = false;  // frames were dropped: nothing may follow them
 };

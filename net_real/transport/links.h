@@ -36,7 +36,6 @@ class LinksOwner {
   // Bytes have come; messages follow if they complete any.
   virtual void OnRead() {}
   virtual void OnMessage(ConnId conn, const Message& message) = 0;
-  virtual void OnWritable(ConnId conn) = 0;
   virtual void OnDown(ConnId conn, CloseReason why) = 0;
 
  protected:
@@ -105,7 +104,6 @@ class Links final : private ConnectionOwner {
   void OnUp(ConnId conn, const v1::Hello& hello) override;
   void OnRead() override { owner_->OnRead(); }
   void OnMessage(ConnId conn, const Message& message) override { owner_->OnMessage(conn, message); }
-  void OnWritable(ConnId conn) override { owner_->OnWritable(conn); }
   void OnDown(ConnId conn, CloseReason why) override;
 
   std::shared_ptr<Connection> Make(ConnId conn) {

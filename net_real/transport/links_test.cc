@@ -103,7 +103,6 @@ class LinksTest : public testing::Test, private LinksOwner {
   void OnLeft(ConnId conn) override { left_.push_back(conn); }
   void OnUp(ConnId conn, const v1::Hello&) override { up_.push_back(conn); }
   void OnMessage(ConnId, const Message&) override { ++messages_; }
-  void OnWritable(ConnId) override {}
   void OnDown(ConnId conn, CloseReason) override { down_.push_back(conn); }
 
   tcp::acceptor acceptor_{io_, tcp::endpoint(asio::ip::address_v4::loopback(), 0)};

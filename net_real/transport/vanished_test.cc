@@ -38,7 +38,6 @@ class Listening : public LinksOwner {
   void OnLeft(ConnId) override {}
   void OnUp(ConnId, const v1::Hello&) override { ++up; }
   void OnMessage(ConnId, const Message&) override {}
-  void OnWritable(ConnId) override {}
   void OnDown(ConnId, CloseReason) override { ++down; }
 
   int up = 0;

@@ -133,6 +133,8 @@ std::vector<IdleField> IdleFieldsOf(const v1::Plan& plan) {
   AddIdleFields(plan, plan.cpu(), {fields, "cpu"});
   const bool fills_disk = HasFault(plan, v1::Fault::NO_SPACE) || plan.disk().volume_bytes() != 0;
   IdleFieldList{fields, "disk"}.Add(plan.disk().syncs_need_space(), "syncs_need_space", fills_disk, "NO_SPACE or volume_bytes");
+  IdleFieldList{fields, "disk"}.Add(plan.disk().other_bytes() != 0, "other_bytes", plan.disk().volume_bytes() != 0,
+                                    "volume_bytes");
   for (int i = 0; i < plan.program_size(); ++i) AddIdleFields(plan.program(i), {fields, "program", i});
   for (int i = 0; i < plan.fault_size(); ++i) AddIdleFields(plan.fault(i), {fields, "fault", i});
   for (int i = 0; i < plan.operation_size(); ++i) AddIdleFields(plan, plan.operation(i), {fields, "operation", i});

@@ -30,7 +30,10 @@ inline Duration ElectionMinOf(const v1::Plan& plan) {
 }
 
 inline bool LimitsBandwidth(const v1::Network& network) {
-  return network.bytes_per_second() > 0 || network.interface_bytes_per_second() > 0;
+  return network.bytes_per_second() > 0 || network.client_bytes_per_second() > 0 || network.interface_bytes_per_second() > 0;
+}
+inline uint64_t LimitsDivisorOf(const v1::Plan& plan) {
+  return plan.knobs().limits_divisor() == 0 ? 1 : plan.knobs().limits_divisor();
 }
 // Whether the plan has said that its connections keep order. A limit on bandwidth has that effect too.
 inline bool ForbidsReordering(const v1::Network& network) { return network.has_reorder() && !network.reorder(); }

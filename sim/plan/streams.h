@@ -44,6 +44,7 @@ enum class Stream : uint64_t {
   kHolders = 78,      // entity: see holder_plan.cc
   kVolumes = 79,      // entity: see disk_plan.cc
   kRegions = 80,      // whether a plan has regions, and their delays
+  kSaturation = 81,   // the situation of a saturated cell
   // ---- while a plan runs
   kBoot = 20,         // entity: process, ordinal: boot
   kFate = 21,         // entity: link, ordinal: hash of the bytes and how often they were seen

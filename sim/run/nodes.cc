@@ -36,6 +36,16 @@ admission::OverloadPolicy OverloadPolicyOf(const v1::Plan& plan) {
   return policy;
 }
 
+void ScaleDown(uint64_t divisor, replica::ServerConfig& config) {
+  storage::Options& storage = config.storage;
+  if (divisor == 1) storage.segment_bytes = 1 << 20;
+  for (uint64_t* const bytes : {&storage.segment_bytes, &storage.resident_bytes, &storage.batch_bytes, &storage.log_bytes,
+                                &config.snapshot_after_bytes, &config.snapshot_growth_bytes, &config.writes_bytes_max,
+                                &config.window_bytes}) {
+    *bytes /= divisor;
+  }
+}
+
 // Above the connections of all else that runs in a client process.
 constexpr uint64_t kFirstProxyConn = (uint64_t{1} << 60) + 1;
 
@@ -44,6 +54,7 @@ proxy::ProxyConfig MakeProxyConfig(const v1::Plan& plan, uint32_t number) {
   config.name = absl::StrCat("c", number);
   config.cell = MakeClientConfig(plan, /*number=*/4);  // of one that chooses no lease and uses no proxy
   config.requires_certificates = plan.certificates();
+  config.window_bytes /= LimitsDivisorOf(plan);
   SetIf(config.cached_answers_max, 2 * plan.knobs().session_cache_max());
   SetIf(config.clients_max, plan.knobs().proxy_clients_max());
   if ((plan.seed() + number) % 2 == 0) {
@@ -125,6 +136,7 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   const Timing timing = TimingOf(plan);
   replica::ServerConfig config;
   config.self = self;
+  ScaleDown(LimitsDivisorOf(plan), config);
   const uint32_t founders = FoundersOf(plan);
   if (self.value() <= founders) config.bootstrap = ListOfMembers(founders);
   config.bootstrap.set_election_min_ns(timing.election_min);
@@ -191,7 +203,6 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   SetIf(config.zookeeper.connection_bytes_max, knobs.zk_memory_bytes());
   SetIf(config.zookeeper.all_bytes_max, uint64_t{2} * knobs.zk_memory_bytes());
   SetIf(config.zookeeper.all_bytes_max, knobs.zk_all_memory_bytes());
-  config.storage.segment_bytes = 1 << 20;
   config.storage.durability = DurabilityOf(knobs);
   SetIf(config.storage.segment_bytes, knobs.segment_bytes());
   SetIf(config.storage.resident_bytes, knobs.resident_bytes());
@@ -213,6 +224,7 @@ client::ClientConfig MakeClientConfig(const v1::Plan& plan, uint32_t number) {
     if (proxy != number) config.proxies.push_back(absl::StrCat("c", proxy));
   }
   config.grace = timing.grace;
+  config.window_bytes /= LimitsDivisorOf(plan);
   config.backs_off = !plan.knobs().no_overload_control();
   config.cache = plan.knobs().client_cache();
   config.cache_by_session = !plan.knobs().cache_leases();

@@ -30,7 +30,7 @@ struct InputJson {
   Json operator()(const ConnDown& down) const {
     return {{"input", "down"}, {"conn", down.conn.value()}, {"why", static_cast<int>(down.why)}};
   }
-  Json operator()(const Writable& writable) const { return {{"input", "writable"}, {"conn", writable.conn.value()}}; }
+  Json operator()(const DiskRoom& room) const { return {{"input", "disk_room"}, {"bytes", room.bytes}}; }
   Json operator()(const Deliver& deliver) const {
     return {{"input", "deliver"},
             {"conn", deliver.conn.value()},

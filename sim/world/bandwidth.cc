@@ -29,10 +29,18 @@ bool QueueClose(InterfaceQueue& queue, const Happening& down) {
 
 }  // namespace
 
-void World::AwaitConnection(ConnectionEnd end, size_t bytes, Fate& fate) {
+void World::AwaitConnection(ConnectionEnd end, FrameId frame, Fate& fate) {
   Connection::End& from = connections_.at(end);
-  if (const uint64_t rate = plan_.network().bytes_per_second(); rate > 0) {
-    fate.breaks = fate.breaks || from.sent_until - now_ > TransferTime(kQueuedBytesMax, rate);
+  const Connection& connection = connections_.of(end);
+  const bool of_client = hosts_[connection.end[0].process]->actor != nullptr && !connection.of_proxy && !connection.zookeeper;
+  const uint64_t client_rate = of_client ? plan_.network().client_bytes_per_second() : 0;
+  if (const uint64_t rate = client_rate > 0 ? client_rate : plan_.network().bytes_per_second(); rate > 0) {
+    const uint64_t bytes = frames_.size(frame);
+    const Duration waits = std::max<Duration>(0, from.sent_until - now_);
+    const bool overflows = waits > TransferTime(kQueuedBytesMax / (of_client ? LimitsDivisorOf(plan_) : 1), rate);
+    const QueuedMessage queued{frames_.kind(frame), bytes, rate, waits, overflows};
+    if (of_client) Notify(&Observer::Queued, from.process, connections_.at(end.other()).process, queued);
+    fate.breaks = fate.breaks || overflows;
     from.sent_until = std::max(from.sent_until, now_) + TransferTime(bytes, rate);
     fate.delay += from.sent_until - now_;
   }

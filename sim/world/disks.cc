@@ -143,7 +143,18 @@ void World::OnDiskReady(Host& host, Lane lane) {
   if (host.handshake.listening && !reads.empty() && host.garbler.Garble(batch.ops.back(), reads))
     Notify(&Observer::Garbled, host.id);
   TakeEffectOfGarbler(host);
+  const uint32_t incarnation = host.incarnation;
   Step(host, DiskDone{lane, batch.ticket, reads}, hash);
+  if (host.node == nullptr || host.incarnation != incarnation || host.paused || RoomOf(host) == host.disk_faults.room_told)
+    return;
+  host.disk_faults.room_told = RoomOf(host);
+  Step(host, DiskRoom{host.disk_faults.room_told}, host.disk_faults.room_told);
+}
+
+// It is 0 only if the volume has no size.
+uint64_t World::RoomOf(const Host& host) const {
+  if (host.disk_faults.no_space == 0 || plan_.disk().volume_bytes() == 0) return plan_.disk().volume_bytes();
+  return std::min(plan_.disk().volume_bytes(), std::max({host.disk_faults.bytes_allowed, host.disk.BytesAfter({}), uint64_t{1}}));
 }
 
 void World::ReleaseHeld(Host& host) {

@@ -438,7 +438,7 @@ void World::Transmit(ConnectionEnd end, Happening arrival) {
   const Connection::End& to = connections_.at(end.other());
   Fate fate = links_.Next(from, to.process, frames_.hash(frame));
   if (fate.held) TakeEffect(v1::Fault::HOLD, {from, to.process});
-  if (LimitsBandwidth(plan_.network()) || ForbidsReordering(plan_.network())) AwaitConnection(end, frames_.size(frame), fate);
+  if (LimitsBandwidth(plan_.network()) || ForbidsReordering(plan_.network())) AwaitConnection(end, frame, fate);
   const MessageKind kind = frames_.kind(frame);
   const bool cut = MeetsCut(from, to.process) || links_.Stops(from, to.process, kind);
   if (cut && !links_.IsCut(from, to.process)) TakeEffect(v1::Fault::DROP, {from, to.process, static_cast<int>(kind)});

@@ -50,6 +50,15 @@ enum class MessageFate : uint8_t {
   kReceiverGone,  // the process, or its end of the connection
 };
 
+// A message that joins the queue of a client's connection with limited bandwidth.
+struct QueuedMessage {
+  MessageKind kind = MessageKind::kNone;
+  uint64_t bytes = 0;
+  uint64_t bytes_per_second = 0;
+  Duration waits = 0;      // behind the earlier messages
+  bool overflows = false;  // the buffer is full, so the connection breaks
+};
+
 class Observer {
  public:
   virtual ~Observer() = default;
@@ -94,6 +103,7 @@ class Observer {
 
   // ---- messages
   virtual void Sent(Time, MessageId, ProcessId /*from*/, ProcessId /*to*/, MessageKind, size_t /*frame_bytes*/) {}
+  virtual void Queued(Time, ProcessId /*from*/, ProcessId /*to*/, const QueuedMessage&) {}
   virtual void Fared(Time, MessageId, MessageFate) {}
   // Before the Stepped in which `to` takes the message, or the greeting of a new connection.
   virtual void Delivered(Time, ProcessId /*from*/, ProcessId /*to*/, const Message&) {}

@@ -235,7 +235,8 @@ void World::Boot(Host& host) {
   if (host.actor == nullptr) {
     boot.expect = &identity;
     boot.files = files;
-    boot.volume_bytes = plan_.disk().volume_bytes();
+    boot.volume_bytes = plan_.disk().volume_bytes() + plan_.disk().other_bytes();
+    boot.room_bytes = host.disk_faults.room_told = RoomOf(host);
   }
   boot.secret.low = Draw(plan_.seed(), Stream::kSecret, host.id, 2 * host.incarnation);
   boot.secret.high = Draw(plan_.seed(), Stream::kSecret, host.id, 2 * host.incarnation + 1);

@@ -175,6 +175,7 @@ class World {
   const Application& ApplicationOf(ProcessId process) const { return *hosts_[process]->actor; }
   Application& ApplicationOf(ProcessId process) { return *hosts_[process]->actor; }
   Disk& DiskOf(ProcessId process) { return hosts_[process]->disk; }
+  const Disk& DiskOf(ProcessId process) const { return hosts_[process]->disk; }
   const LocalClock& ClockOf(ProcessId process) const { return hosts_[process]->clock; }
   bool IsPaused(ProcessId process) const { return hosts_[process]->paused; }
   // Whether a SLOW_CPU is in force, or the processor has not been idle for a twentieth of the election timeout.
@@ -297,6 +298,7 @@ class World {
     uint32_t write_failures = 0;
     uint32_t no_space = 0;           // faults in force
     uint64_t bytes_allowed = 0;      // by the latest of them, to all files together
+    uint64_t room_told = 0;  // to the replica, last
     Duration slow_disk = 0;
     bool loses_disk = false;     // when it starts again, if it can be spared then
     bool disk_lost = false;       // or what it had confirmed
@@ -406,7 +408,7 @@ class World {
   bool HasInterfaces() const { return plan_.network().interface_bytes_per_second() > 0; }
   // Adds to `fate` how long a message from `end` waits for its connection, and keeps its order.
   // REQUIRES: the network has a limit.
-  void AwaitConnection(ConnectionEnd end, size_t bytes, Fate& fate);
+  void AwaitConnection(ConnectionEnd end, FrameId frame, Fate& fate);
   // Queues the message that causes `arrival` at the interface of `host`. These three require HasInterfaces().
   void AwaitInterface(Host& host, Interface::Direction direction, const Happening& arrival);
   void ServeInterface(Host& host, Interface::Direction direction);
@@ -460,6 +462,8 @@ class World {
   bool MayFailLateSync(const Host& host, bool running) const;
   bool FinishLossMark(Host& host);
   void OnDiskReady(Host& host, Lane lane);
+  // As in DiskRoom.
+  uint64_t RoomOf(const Host& host) const;
   void ReleaseHeld(Host& host);
   void CutBatches(Host& host);
 

@@ -24,7 +24,9 @@ constexpr size_t kConnections = 8;  // as many as `bramah bench` opens sessions
 constexpr size_t kCallsPerPut = 10;  // of the workloads "mixed" and "fleet"
 constexpr std::chrono::seconds kSessionLease(12);
 constexpr std::chrono::seconds kSessionsWatched(25);  // after the leader was killed
-const std::string kContents(100, 'x');
+// The environment variable VALUE_BYTES sets another size.
+const std::string kContents(std::getenv("VALUE_BYTES") == nullptr ? 100 : std::strtoul(std::getenv("VALUE_BYTES"), nullptr, 10),
+                            'x');
 
 // Ends the process at once, for other threads may be at work. A figure with errors would be none.
 [[noreturn]] inline void Fail(const std::string& cause) {

@@ -2,6 +2,7 @@
 
 def titles: {
   puts: "puts/s",
+  "large-puts": "64 KiB values: puts/s",
   reads: "linearizable reads/s",
   "plain-reads": "plain reads/s",
   "hand-overs": "hand-overs of a lock/s",

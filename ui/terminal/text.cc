@@ -203,4 +203,9 @@ std::string OneLine(std::string_view text) {
   return line;
 }
 
+std::string MebibytesText(uint64_t bytes) {
+  const uint64_t tenths = (bytes * 10 + (1 << 19)) >> 20;
+  return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " MiB";
+}
+
 }  // namespace bramah::inline ui

@@ -52,6 +52,9 @@ std::string Escaped(std::string_view text);
 // Each becomes a space, or ? if it is no UTF-8: an error is one line, whatever a file name contains.
 std::string OneLine(std::string_view text);
 
+// As in "12.5 MiB".
+std::string MebibytesText(uint64_t bytes);
+
 }  // namespace bramah::inline ui
 
 #endif  // BRAMAH_UI_TERMINAL_TEXT_H_

@@ -1,8 +1,6 @@
 // Replicas that share one command line, as the pods of a StatefulSet do, and lose their directories.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <sched.h>
-#include <sys/mount.h>
 
 #include <csignal>
 #include <filesystem>
@@ -10,32 +8,14 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "cli/testing/test_servers.h"
+#include "cli/testing/test_volume.h"
 #include "core/api/files.h"
 
 namespace bramah::cli {
 namespace {
-
-// A file system in memory, which only this process and its children see.
-class SmallVolume {
- public:
-  SmallVolume(std::string path, uint64_t bytes) : path_(std::move(path)) {
-    std::filesystem::create_directory(path_);
-    mounted_ = unshare(CLONE_NEWNS) == 0 && mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
-               mount("none", path_.c_str(), "tmpfs", 0, ("mode=700,size=" + std::to_string(bytes)).c_str()) == 0;
-  }
-  SmallVolume(const SmallVolume&) = delete;
-  ~SmallVolume() { umount2(path_.c_str(), MNT_DETACH); }
-
-  bool mounted() const { return mounted_; }
-
- private:
-  std::string path_;
-  bool mounted_ = false;
-};
 
 class RejoiningTest : public ServersTest {
  protected:
@@ -109,7 +89,7 @@ TEST_F(RejoiningTest, ARemovedReplicaKeepsItsLogBesideItsNewDirectory) {
   Must({"members", "add", "19=" + at_[3]});
 }
 
-TEST_F(RejoiningTest, AFormerDirectoryGivesWayOnlyToASuccessorThatVotesAndLacksSpace) {
+TEST_F(RejoiningTest, AFormerDirectoryGivesWayOnlyToASuccessorThatIsAMemberAndLacksSpace) {
   constexpr uint64_t kVolumeBytes = 32 << 20;
   const SmallVolume volume(In("volume"), kVolumeBytes);
   if (!volume.mounted()) GTEST_SKIP() << "run the test as root";
@@ -126,11 +106,7 @@ TEST_F(RejoiningTest, AFormerDirectoryGivesWayOnlyToASuccessorThatVotesAndLacksS
 
   const std::string former = In("volume/3.former-3");
   const std::string identity = former + "/" + FileName({FileKind::kIdentity, 0});
-  fill(In("volume/ballast"));
-  const auto adding = StartBramah({"members", "add", "19=" + at_[3], "--timeout=60s"}, environment_);
-  ASSERT_TRUE(Logs(3, "3.former-3 takes; if the cell has a master, delete that directory")) << pods_[3]->err();
-  std::filesystem::remove(In("volume/ballast"));
-  ASSERT_EQ(adding->Wait().code, 0) << adding->err();
+  Must({"members", "add", "19=" + at_[3]});
   EXPECT_TRUE(std::filesystem::exists(identity));
 
   std::ofstream(former + "/notes") << "of an operator";

@@ -342,6 +342,7 @@ const Applied& TestCell::Apply(const v1::Command& asked) {
   Cell loaded(&limits_, 0);
   EXPECT_TRUE(loaded.Load(saved));
   EXPECT_EQ(loaded.digest(), cell_.digest());
+  EXPECT_EQ(loaded.StoredBytes(), cell_.StoredBytes());
   const v1::Outcome& outcome = applied_.outcome;
   if (outcome.check_digits() != 0) digits_[{command.session(), command.handle()}] = outcome.check_digits();
   // From here on the copy that went through the snapshot is the cell.

@@ -13,7 +13,7 @@ void Calls::OnOutcome(const Context& context, uint64_t id, const v1::Outcome& ou
   if (at == calls_.end() || (at->second.stage != Stage::kIssued && at->second.stage != Stage::kQueued)) return;
   const v1::Command& command = at->second.command;
   const bool acquire = command.kind() == v1::ACQUIRE;
-  if (command.seq() != 0) last_answered_ = {.seq = command.seq(), .sent = at->second.last_sent, .at = context.now};
+  unsent_.erase(id);  // This answers an earlier copy.
   SettleReads(at->second);
   if (outcome.code() == v1::QUEUED) {
     if (!acquire || command.try_only()) return;
@@ -92,7 +92,7 @@ void Calls::Complete(const Context& context, PendingMap::iterator at, const v1::
   const bool leave = Has(pending.command.kind(), Trait::kLeaves);
   const bool remove = pending.command.kind() == v1::DELETE;
   const Position instance = pending.instance;
-  if (leave && outcome.code() == v1::LIMIT_REACHED) return;  // sent again by Retry
+  if (leave && outcome.code() == v1::LIMIT_REACHED) return;  // sent again like a lost one
   const HandleId id(pending.command.handle());
   Settle(context, pending, outcome);
   Answer(context, pending, leave ? v1::OK : outcome.code(), leave ? nullptr : &outcome);

@@ -33,11 +33,18 @@ class CallTable {
     kQueued,   // an Acquire that waits for its lock at the master; repeated with a new stream or epoch until answered there
     kGranted,  // an Acquire that was granted in jeopardy or during a Delete, told when the session is active and the Delete over
   };
+  // Of the latest copy of a request.
+  struct Flight {
+    Time sent_at = 0;
+    uint64_t inquiries = 0;  // that were made before
+    uint64_t bytes = 0;      // that it takes of the window
+    bool limited = false;    // as in ByteWindow
+  };
   struct CallState {
     CallId call;
     bool told = false;  // the application has its answer; only the master has still to know
     bool sent = false;
-    Time last_sent = 0;
+    Flight flight;
     Grant grant;                     // kGranted
     bool keep = true;                // the answer may go into the cache ...
     uint64_t cache_generation = 0;   // ... if that was not emptied since the question was sent

@@ -7,7 +7,6 @@
 #include "core/api/path.h"
 #include "core/api/sequencer.h"
 #include "core/base/check.h"
-#include "core/client/calls/handle_ids.h"
 #include "core/wire/utf8.h"
 
 namespace bramah::client {
@@ -228,6 +227,7 @@ bool Calls::GiveUp(const Context& context, HandleId handle, v1::Code code, uint6
       leave.delayed.push_back(other);
     if (pending.command.seq() != 0) leave.command.add_gives_up(pending.command.seq());
     if (pending.command.kind() == v1::DELETE && pending.stage == Stage::kIssued) handles_.RevokeAll(pending.instance);
+    leave.flight.bytes += std::exchange(pending.flight.bytes, 0);  // They are on the link until the answer to `leave`.
     Answer(context, pending, code);
     Erase(at);
   });
@@ -282,6 +282,8 @@ Calls::PendingMap::iterator Calls::AddOwn(v1::CommandKind kind, HandleId handle)
 void Calls::Erase(PendingMap::iterator at) {
   seqs_.Answered(at->second.command.seq());
   EndChange(at->second.first_id);
+  window_.Forget(at->second.flight.bytes);
+  unsent_.erase(at->first);
   calls_.Erase(at);
 }
 
@@ -419,61 +421,11 @@ bool Calls::PrepareRelease(const Context& context, v1::Command& command) {
   return true;
 }
 
-void Calls::Transmit(const Context& context, uint64_t id, Pending& pending) {
-  pending.last_sent = context.now;
-  if (pending.confirmed) calls_.SetStage(pending, pending.stage, /*confirmed=*/false);
-  if (!pending.sent) pending.cache_generation = cache_.generation();
-  if (pending.unanswered()) retry_at_ = std::min(retry_at_, context.now + config_->keepalive_retry);
-  if (!context.conn) return;
-  SOMETIMES(context.out.probes(), kClientResent, pending.sent);
-  pending.sent = true;
-  v1::Request& request = context.out.Send<v1::Request>(context.conn);
-  request.set_epoch(context.epoch.value());
-  request.set_id(id);
-  v1::Command& command = *request.mutable_command();
-  command.MergeFrom(pending.command);
-  if (const Handle* const handle = handles_.Find(HandleId(command.handle()))) command.set_check_digits(handle->check_digits);
-  command.set_handle(AtMaster(HandleId(command.handle())).value());
-  command.set_session(context.session.value());
-  ForEachPart(command, [&](v1::Command& part) {
-    part.set_session(context.session.value());
-    part.set_handle(AtMaster(HandleId(part.handle())).value());
-  });
-  if (command.seq() != 0) command.set_first_outstanding(seqs_.first_outstanding());
-}
-
 bool Calls::needs_replica() const { return calls_.any_needs_replica(); }
 
 bool Calls::listens() const {
   const bool keeps = config_->cache_by_session || config_->cache_locks || !kept_handles_.empty();
   return keeps || !calls_.empty() || !held().empty() || !watches().empty();
-}
-
-void Calls::Resend(const Context& context) {
-  for (auto& [id, pending] : calls_) {
-    if (pending.stage == Stage::kIssued || pending.stage == Stage::kQueued) Transmit(context, id, pending);
-  }
-}
-
-// A copy of a large request would only queue up behind it. So would a copy of a write that waits behind earlier ones, and the
-// master would log that copy too.
-void Calls::Retry(const Context& context) {
-  if (context.now < retry_at_) return;
-  retry_at_ = kNever;
-  sending_time_ = 0;
-  for (auto& [id, pending] : calls_) {
-    if (!pending.unanswered()) continue;
-    const Duration sending = static_cast<Duration>(pending.command.ByteSizeLong() >> 14) * kSecond / 4;  // at 64 KiB/s
-    sending_time_ = std::max(sending_time_, sending);
-    Time due = pending.last_sent + config_->keepalive_retry + sending;
-    const bool is_behind = last_answered_.seq < pending.command.seq() && last_answered_.sent <= pending.last_sent;
-    if (is_behind && context.now >= due) due = last_answered_.at + config_->keepalive_retry / 2;
-    if (context.now >= due) {
-      Transmit(context, id, pending);
-    } else {
-      retry_at_ = std::min(retry_at_, due);
-    }
-  }
 }
 
 // ------------------------------------------------------------------------------------------------------------------ session
@@ -515,6 +467,8 @@ void Calls::GiveUpAll(const Context& context, v1::Code code) {
   beliefs_.EndAll(context.session, context.out);
   watches_.RemoveAll();
   calls_ = CallTable();
+  window_.Forget(window_.in_flight());
+  unsent_.clear();
   unbound_.clear();
   read_order_ = ReadOrder();
   handles_.Clear();
@@ -533,7 +487,7 @@ void Calls::SendAbandoned(const Context& context) {
   end.command.set_reason(v1::END_ABANDONED);
   seqs_.AllAnswered();
   end.command.set_seq(seqs_.Next());
-  Transmit(context, ++last_id_, end);
+  Send(context, ++last_id_, end);
   seqs_.AllAnswered();
 }
 

@@ -2,7 +2,7 @@
 //
 // Order and exactly-once [D-56, A-22]. Calls on one handle are *issued* one at a time in the order in which they were made; a
 // command that changes something gets its seq then. An issued call is sent again, with the same seq and id, on every new stream,
-// in every new epoch and whenever its answer is late, until it is answered. Close and Poison do not queue: they give up what is
+// in every new epoch and whenever it was lost, until it is answered. Close and Poison do not queue: they give up what is
 // unanswered on their handle and name those seqs, so that no late copy of them can take effect.
 //
 // Jeopardy [D-28, D-29]. While the session is not active nothing but Close and Poison is issued, and a grant that arrives is not
@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "core/api/effects.h"
+#include "core/base/byte_window.h"
 #include "core/base/check.h"
 #include "core/client/calls/beliefs.h"
 #include "core/client/calls/cache.h"
@@ -46,6 +47,7 @@ struct Context {
   bool caches = false;  // answers may be taken from the cache now
   Effects& out;
   v1::Code without_session = v1::NO_SESSION;  // what a call is told that needs one when there is none
+  uint64_t inquiries = 0;                     // how often the client has asked which of its requests wait
 };
 
 // What a Reply says of how long its answer stays true.
@@ -64,7 +66,7 @@ void ForEachPart(v1::Command& batch, Visit&& visit) {
 
 class Calls {
  public:
-  explicit Calls(const ClientConfig* config) : config_(config) {}
+  explicit Calls(const ClientConfig* config) : config_(config), window_(config->window_bytes) {}
 
   // ---- the application. All kinds but OPEN_SESSION; END_SESSION gives up everything else.
   void Accept(const Context& context, const bramah::Call& made);
@@ -74,6 +76,8 @@ class Calls {
   bool Waits(uint64_t id) const { return calls_.all().contains(id); }
   // Whether `id` is that of END_SESSION.
   bool IsEnd(uint64_t id) const { return id != 0 && id == end_id_; }
+  // Before OnOutcome. `crowded`: as in v1::Reply. REQUIRES: Waits(id).
+  void OnAnswered(Time now, uint64_t id, bool crowded);
   // A final answer or QUEUED; anything unexpected is ignored.
   void OnOutcome(const Context& context, uint64_t id, const v1::Outcome& outcome, const Freshness& fresh);
   void OnItem(const Context& context, const v1::SessionItem& item);
@@ -92,10 +96,14 @@ class Calls {
   void Begin() { seqs_.Begin(); }
   // Sends everything issued again: there is a new stream or a new epoch.
   void Resend(const Context& context);
-  // Sends again what has waited for keepalive_retry. A write waits on while the master is answering earlier ones [D-65].
-  void Retry(const Context& context);
-  // How long the largest unanswered request takes on a slow link, as of the last Retry; 0 below 16 KiB.
-  Duration sending_time() const { return sending_time_; }
+  // Sends the requests for which the window has room by now. REQUIRES: there is a stream.
+  void SendWaiting(const Context& context);
+  // Whether to ask the master which requests wait there, because one has been unanswered for keepalive_retry.
+  bool AnyOverdue(Time now);
+  // Sends again what was sent before that inquiry, counted from 1, and neither waits nor is answered.
+  void ResendLost(const Context& context, uint64_t inquiry, const std::set<uint64_t>& waiting);
+  // Whether a long request or response may be on the link, as of the last AnyOverdue.
+  bool transfers_much() const { return transfers_much_; }
   // Issues the reads by path that waited for earlier changes, if these are answered.
   void AdvanceReads(const Context& context) {
     if (reads_wait_) Advance(context, HandleId());
@@ -189,7 +197,9 @@ class Calls {
   // Gives the call its seq and sends it. False: it was answered on the spot.
   bool Issue(const Context& context, PendingMap::iterator at);
   bool PrepareRelease(const Context& context, v1::Command& command);
+  // Sends it now, or when the window has room.
   void Transmit(const Context& context, uint64_t id, Pending& pending);
+  void Send(const Context& context, uint64_t id, Pending& pending);
   void Complete(const Context& context, PendingMap::iterator at, const v1::Outcome& outcome);
   // The answer OK to a READ_DIR, which may be a page of it.
   void OnPage(const Context& context, PendingMap::iterator at, const v1::Outcome& page, const Freshness& fresh);
@@ -286,13 +296,9 @@ class Calls {
   bool starved_ = false;  // something was not issued because the window was full
   uint64_t end_id_ = 0;   // END_SESSION, while it is unanswered
   Time retry_at_ = kNever;
-  Duration sending_time_ = 0;
-  // The latest write that the master has answered, with the times of its last transmission and of the answer.
-  struct {
-    uint64_t seq = UINT64_MAX;
-    Time sent = 0;
-    Time at = 0;
-  } last_answered_;
+  bool transfers_much_ = false;
+  ByteWindow window_;          // of the unanswered requests on the present stream
+  std::set<uint64_t> unsent_;  // issued calls that wait for it
 };
 
 }  // namespace bramah::client

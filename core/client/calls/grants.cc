@@ -28,6 +28,7 @@ void Calls::OnGrant(const Context& context, PendingMap::iterator at, const Grant
   const HandleId id(pending.command.handle());
   if (context.state != SessionState::kActive || Deletes(id)) {
     calls_.SetStage(pending, Stage::kGranted);
+    unsent_.erase(at->first);
     EndChange(at->first);
     pending.grant = grant;
     return;

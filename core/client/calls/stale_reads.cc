@@ -37,7 +37,8 @@ void StaleReads::Accept(Time now, ConnId conn, CallId call, const v1::Command& a
   reads_.emplace(last_id_, std::move(read));
 }
 
-void StaleReads::Send(uint64_t id, const Read& read, ConnId conn, Effects& out) const {
+void StaleReads::Send(uint64_t id, Read& read, ConnId conn, Effects& out) const {
+  read.inquiry = 0;
   if (!conn) return;
   v1::Request& request = out.Send<v1::Request>(conn);
   request.set_id(id);
@@ -48,11 +49,20 @@ void StaleReads::Send(uint64_t id, const Read& read, ConnId conn, Effects& out) 
 
 void StaleReads::Resend(Time now, ConnId conn, Effects& out) {
   retry_at_ = now + config_->keepalive_retry;
-  for (const auto& [id, read] : reads_) Send(id, read, conn, out);
+  for (auto& [id, read] : reads_) Send(id, read, conn, out);
 }
 
-void StaleReads::Retry(Time now, ConnId conn, Effects& out) {
-  if (!reads_.empty() && now >= retry_at_) Resend(now, conn, out);
+bool StaleReads::AnyOverdue(Time now, uint64_t inquiry) {
+  if (reads_.empty() || now < retry_at_) return false;
+  retry_at_ = now + config_->keepalive_retry;
+  for (auto& [id, read] : reads_) read.inquiry = read.inquiry == 0 ? inquiry : read.inquiry;
+  return true;
+}
+
+void StaleReads::ResendLost(ConnId conn, uint64_t inquiry, const std::set<uint64_t>& waiting, Effects& out) {
+  for (auto& [id, read] : reads_) {
+    if (read.inquiry != 0 && read.inquiry <= inquiry && !waiting.contains(id)) Send(id, read, conn, out);
+  }
 }
 
 // An answer that was overtaken by a newer one would go back: it is asked for again.

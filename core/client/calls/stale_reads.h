@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 
 #include "core/api/effects.h"
 #include "core/client/calls/listing.h"
@@ -34,8 +35,9 @@ class StaleReads {
   void Accept(Time now, ConnId conn, CallId call, const v1::Command& asked, Effects& out);
   // Everything again: there is a new stream.
   void Resend(Time now, ConnId conn, Effects& out);
-  // What has waited for keepalive_retry.
-  void Retry(Time now, ConnId conn, Effects& out);
+  // As those of Calls. `inquiry`: the number of the next one.
+  bool AnyOverdue(Time now, uint64_t inquiry);
+  void ResendLost(ConnId conn, uint64_t inquiry, const std::set<uint64_t>& waiting, Effects& out);
   // `conn`: where it came from. False: this replica cannot answer, another may. REQUIRES: IsId(reply.id()).
   bool OnReply(ConnId conn, const v1::Reply& reply, Effects& out);
   // An answer of the present source showed the state after this entry; 0: it showed none.
@@ -55,12 +57,13 @@ class StaleReads {
     CallId call;
     v1::Command command;
     Listing listing;         // READ_DIR: the names so far
+    uint64_t inquiry = 0;    // the first that followed its latest copy; 0: none has
   };
   using Reads = std::map<uint64_t, Read>;  // by id
   // What was seen of another cell, or before a restore, says nothing about the log that is asked now.
   bool AsksAnotherLog() const;
   uint64_t Seen() const { return AsksAnotherLog() ? 0 : seen_; }
-  void Send(uint64_t id, const Read& read, ConnId conn, Effects& out) const;
+  void Send(uint64_t id, Read& read, ConnId conn, Effects& out) const;
   void OnPage(ConnId conn, Reads::iterator at, const v1::Outcome& page, Effects& out);
   // REQUIRES: seen_ is the entry that it shows.
   void Answer(Reads::iterator at, const v1::Outcome& answer, Effects& out);

@@ -31,6 +31,7 @@ void Connection::Run(Time now, const Session& session, Need need, Effects& out) 
   if (phase_ == Phase::kUp && asked_at_ != kNever && now >= asked_at_ + SilenceMax() / 2) {
     const bool again = std::exchange(was_hasty_, SilenceMax() < config_->stall);
     if (again) haste_ = std::max(haste_ / 2, 1);  // a round trip may take longer than this, and then no master is ever heard
+    has_stalled_ = true;
     Abandon(now, CloseReason::kStalled, out);
   }
   if (phase_ == Phase::kUp && now >= ProbeAt()) {
@@ -200,6 +201,7 @@ void Connection::Succeed(Epoch epoch, Time lease_end) {
   const bool too_soon = std::exchange(was_hasty_, false) && epoch == epoch_;
   if (too_soon) haste_ = std::max(haste_ / 2, 1);
   if (epoch != epoch_) haste_ = kHaste;
+  if (epoch != epoch_) has_stalled_ = false;
   epoch_ = epoch;
   locator_.Succeed();
   search_began_ = kNever;

@@ -44,8 +44,8 @@ class Connection {
   // Does what is due: dial, give up a dial or a silent stream, ask a quiet one. The greeting says whose stream it is,
   // and proves it by the nonce of the session.
   void Run(Time now, const Session& session, Need need, Effects& out);
-  // A Ping may queue for so long behind a large request. This counts only once haste has turned out to be wrong here.
-  void AllowForSending(Duration time) { sending_time_ = time; }
+  // A Ping may queue for so long behind a long request or response. This counts only once a stream to this master has stalled.
+  void AllowForTransfer(Duration time) { transfer_time_ = time; }
   // As in v1::KeepAliveReply.
   void SetPingPeriod(Duration period);
   // Strangers are turned away.
@@ -130,8 +130,8 @@ class Connection {
   }
   // After so much silence a stream is abandoned. The answer to a Ping has half of it, which must exceed a round trip.
   Duration SilenceMax() const {
-    const Duration waiting = haste_ == 1 ? config_->stall + sending_time_ : config_->stall / haste_;
-    return std::max(need_ == Need::kAnswers ? waiting : config_->stall, 3 * round_trip_);
+    const Duration patient = config_->stall + (has_stalled_ && need_ != Need::kLease ? transfer_time_ : 0);
+    return std::max(need_ == Need::kAnswers && haste_ > 1 ? config_->stall / haste_ : patient, 3 * round_trip_);
   }
 
   const ClientConfig* config_;
@@ -152,7 +152,8 @@ class Connection {
   uint64_t pings_ = 0;
   Need need_ = Need::kLease;
   Time ask_from_ = 0;           // a quiet stream is not asked before
-  Duration sending_time_ = 0;
+  Duration transfer_time_ = 0;
+  bool has_stalled_ = false;    // a stream was abandoned for its silence, since the master has changed
   Duration ping_period_ = 0;
   int haste_ = kHaste;
   bool was_hasty_ = false;      // the last stream was abandoned sooner than after `stall`

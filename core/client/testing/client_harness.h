@@ -281,6 +281,7 @@ class Harness {
   uint64_t session = 9'000;
   uint64_t epoch = 5;
   int64_t rho_ppm = 0;  // that grants name
+  std::vector<uint64_t> waiting;  // the ids of the requests that the peer names to who inquires
   bool lives = true;         // the peer answers who asks whether it does
   bool leases_cache = true;  // the master answers at once who asks how long he may use his cache
 
@@ -292,6 +293,7 @@ class Harness {
       if (question == nullptr || question->reply() || !(question->session() == 0 ? lives : leases_cache)) continue;
       v1::Ping answer = *question;
       answer.set_reply(true);
+      if (question->inquires()) answer.mutable_waiting()->Add(waiting.begin(), waiting.end());
       if (question->session() != 0) answer.set_cache_ns(kCacheLease);
       return Deliver(message.to, answer);
     }

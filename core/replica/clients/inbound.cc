@@ -26,7 +26,8 @@ Inbound::Inbound(const ServerConfig* config)
     : config_(config),
       door_(config->self.value(), config->admission),
       channel_door_(config->self.value(), {.clients = config->channels_max}),
-      pace_(config->admission.rate) {}
+      pace_(config->admission.rate),
+      windows_(config->window_bytes, /*mark=*/0) {}
 
 Accepted& Inbound::At(ConnId conn) {
   const auto found = accepted_.find(conn);
@@ -42,6 +43,7 @@ std::optional<v1::Farewell> Inbound::Admit(Time now, ConnId conn, const v1::Hell
   if (std::optional<v1::Farewell> full = DoorOf(conn).Enter(conn, theirs, SessionsAt(conn, sessions))) return full;
   if (!member) pace_.Enter(now, conn, theirs.principal());
   if (!member && !theirs.proxy().empty()) channels_.Add(conn);
+  if (!member && (!IsChannel(conn) || theirs.relays_pings())) windows_.Enter(conn, theirs.lease_ns());
   accepted_[conn] = Accepted{.role = theirs.role(),
                              .member = member,
                              .stream = theirs.connection_number(),
@@ -63,6 +65,7 @@ void Inbound::Forget(ConnId conn) {
   postponed_.Forget(conn);
   DoorOf(conn).Leave(conn);
   pace_.Leave(conn);
+  windows_.Leave(conn);
 }
 
 std::vector<ConnId> Inbound::ForgetProxy(ConnId link) {

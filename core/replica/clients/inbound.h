@@ -1,6 +1,6 @@
 // Inbound: the connections that a replica has accepted, including the channels of clients behind proxies. It decides who has
-// room, delays requests that exceed the rate limit, and holds the messages of clients while no master is known. Everything that
-// it holds for a connection is released together with that connection.
+// room, delays requests that exceed the rate limit or the window of responses, and holds the messages of clients while no master
+// is known. Everything that it holds for a connection is released together with that connection.
 //
 // The caller validates handshakes, closes connections and responds to requests.
 #ifndef BRAMAH_CORE_REPLICA_CLIENTS_INBOUND_H_
@@ -16,6 +16,7 @@
 #include "absl/functional/function_ref.h"
 #include "core/admission/door.h"
 #include "core/admission/pace.h"
+#include "core/admission/response_windows.h"
 #include "core/api/effects.h"
 #include "core/cell/cell.h"
 #include "core/replica/clients/channels.h"
@@ -78,6 +79,8 @@ class Inbound {
   // Handles the delayed requests that are due, at most `step_work_max` of them, and arms kAdmission for the rest.
   void ResumeRequests(Time now, Effects& out, absl::FunctionRef<void(ConnId, const Accepted&, const v1::Request&)> handle);
 
+  admission::ResponseWindows& windows() { return windows_; }
+
   // Holds a message until a master is known [D-69]. Returns false if it needs no master.
   bool Postpone(Time now, ConnId conn, const Message& message) { return postponed_.Keep(now, conn, message); }
   // When the oldest postponed message arrived; kNever if there is none.
@@ -102,6 +105,7 @@ class Inbound {
   admission::Door channel_door_;  // channels take no descriptors
   Channels channels_;
   admission::Pace pace_;
+  admission::ResponseWindows windows_;
   PostponedMessages postponed_;
 };
 

@@ -116,15 +116,19 @@ void CacheTable::Told(SessionId session, const Touch& touch, uint64_t number) {
   if (was_untold && (cacher->second.classes & ~cacher->second.told) == 0) --id->second.untold;
 }
 
-bool CacheTable::Cached(const Touches& touches, SessionId writer, uint64_t own) const {
+bool CacheTable::Cached(const Touches& touches, SessionId writer, uint64_t own, size_t* blocker) const {
   if (total_ == 0) return false;
-  for (const Touch& touch : touches) {
+  const size_t first = blocker == nullptr ? 0 : *blocker;
+  for (size_t i = 0; i < touches.size(); ++i) {
+    const size_t position = (first + i) % touches.size();
+    const Touch& touch = touches[position];
     const auto id = ids_.find(touch.id);
     if (id == ids_.end()) continue;
     const auto mine = touch.id == own ? id->second.cachers.find(writer) : id->second.cachers.end();
     const uint32_t of_writer = mine == id->second.cachers.end() ? 0 : mine->second.classes;
     bool cached = false;
     ForEachClass(touch.classes, [&](int c) { cached = cached || id->second.cached[c] > (of_writer >> c & 1); });
+    if (cached && blocker != nullptr) *blocker = position;
     if (cached) return true;
   }
   return false;

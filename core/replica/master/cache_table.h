@@ -57,7 +57,9 @@ class CacheTable {
   void Told(SessionId session, const Touch& touch, uint64_t number);
   // Whether somebody may still have any of it, not counting what `writer` has of `own`: whoever changes a node dropped his own
   // copy before he asked [D-14, A-17].
-  bool Cached(const Touches& touches, SessionId writer, uint64_t own) const;
+  // The search begins at position `*blocker`, and leaves there the touch that it has found. A write with many touches then costs
+  // each acknowledgement one look-up.
+  bool Cached(const Touches& touches, SessionId writer, uint64_t own, size_t* blocker = nullptr) const;
 
   // ---- sessions
   // It has processed every item up to `number`. Returns whether a write may go on now that could not before.

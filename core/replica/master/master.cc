@@ -391,8 +391,13 @@ void Master::Refuse(MasterContext& m, ConnId conn, const v1::Request& request, v
   if (code == v1::NOT_MASTER) Locate(m, *reply.mutable_located());
 }
 
-uint64_t Master::RoomToGrow(const storage::Budget& budget, const cell::Cell& cell, bool for_lock) const {
-  return budget.state(for_lock) - std::min(budget.state(for_lock), cell.StoredBytes() + writes_.growth());
+void Master::ListWaiting(ConnId conn, v1::Ping& list) const {
+  const auto stream = streams_.find(conn);
+  if (stream == streams_.end()) return;
+  writes_.ListWaiting(stream->second, conn, list);
+  for (const Waiting& waiting : waiting_.all()) {
+    if (waiting.kind == Waiting::kRead && waiting.conn == conn) list.add_waiting(waiting.id);
+  }
 }
 
 void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& request) {
@@ -411,7 +416,7 @@ void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& req
   if (RoadOf(command.kind()) == Road::kRead) {
     const bool authority = config_->read_mode == ReadMode::kLease && HasAuthority(m);
     const bool at_once = phase_ == Phase::kServing && authority && m.raft.commit() <= m.applied;
-    if (at_once) return AnswerRead(m, from.conn, request.id(), command);
+    if (at_once) return AnswerRead(m, from.conn, request.id(), command, m.ctx.now);
     Waiting waiting;
     waiting.kind = Waiting::kRead;
     waiting.conn = from.conn;
@@ -429,13 +434,10 @@ void Master::OnRequest(MasterContext& m, ClientConn from, const v1::Request& req
   if (!good) return Refuse(m, from.conn, request, v1::MALFORMED);
   const bool copy = RowOf(command.kind()).right == Right::kOperate && writes_.InFlight(session, RequestSeq(command.seq()));
   const uint64_t bytes = command.ByteSizeLong();
-  const uint64_t room = RoomToGrow(m.ctx.storage.budget(), m.cell, command.kind() == v1::OPEN && command.contents().empty());
-  // While all that can be in flight would fit, no look-up is needed.
-  const bool grows = room <= 2 * config_->writes_bytes_max && m.cell.WouldGrowBeyond(0, command);
-  const bool outgrows = grows && m.cell.WouldGrowBeyond(room, command) && !writes_.InFlight(session, RequestSeq(command.seq()));
-  const v1::Code code = copy ? v1::OK : WhyNoEntry(m, *config_, command, bytes, lease->refused, outgrows);
+  const std::optional<uint64_t> growth = GrowthOf(m, command, bytes);
+  const v1::Code code = copy ? v1::OK : WhyNoEntry(m, *config_, command, bytes, lease->refused, !growth.has_value());
   if (code != v1::OK) return Refuse(m, from.conn, request, code);
-  WriteFor(m, from, request, bytes, grows ? bytes + zk::kStoredNodeBytes * (1 + command.parts().size()) : 0);
+  WriteFor(m, from, request, bytes, growth.value_or(0));
 }
 
 void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& command, const cell::Applied& applied) {
@@ -472,13 +474,14 @@ void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& comm
   }
   const std::optional<Pending> taken = writes_.TakeApplied(index);
   if (!taken.has_value()) return;
-  const Pending& pending = *taken;
-  writes_.End(pending);
+  const Pending pending = writes_.End(*taken);
   v1::Reply& reply = m.ctx.out.Send<v1::Reply>(pending.conn);
   reply.set_id(pending.id);
   reply.set_session(pending.session.value());
   reply.set_epoch(epoch_.value());
   reply.set_applied_index(m.applied.value());
+  reply.set_crowded(writes_.crowded());
+  reply.set_took_ns(m.ctx.now - pending.received);
   reply.mutable_outcome()->MergeFrom(applied.outcome);
   if (Lease* lease = leases_.Find(pending.session)) lease->items.AnsweredOtherwise();
   if (!applied.duplicate) LetKeep(m, pending.conn, command, reply);  // a repeated answer says what was, not what is
@@ -506,14 +509,28 @@ bool Master::Register(MasterContext& m, SessionId cacher, const Touch& touch, co
   return kept == CacheTable::Kept::kYes;
 }
 
-void Master::AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question) {
+void Master::AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question, Time received) {
   BRAMAH_CHECK(phase_ == Phase::kServing);
   if (question.kind() == v1::EVICT_SESSION && RecordEviction(m, conn, id, question)) return;
+  if (m.windows.MustWait(conn, question.kind())) {
+    m.ctx.out.probes().Reach(PROBE(kResponseAwaitsWindow));
+    v1::Request request;
+    request.set_epoch(epoch_.value());
+    request.set_id(id);
+    *request.mutable_command() = question;
+    return m.windows.Defer(conn, request);
+  }
   v1::Reply& reply = m.ctx.out.Send<v1::Reply>(conn);
   reply.set_id(id);
   reply.set_session(question.session());
   reply.set_epoch(epoch_.value());
   reply.set_applied_index(m.applied.value());
+  reply.set_took_ns(m.ctx.now - received);
+  FillAnswer(m, conn, question, reply);
+  m.windows.Answered(m.ctx.now, conn, reply.outcome(), m.ctx.out);
+}
+
+void Master::FillAnswer(MasterContext& m, ConnId conn, const v1::Command& question, v1::Reply& reply) {
   v1::Outcome& outcome = *reply.mutable_outcome();
   if (Has(question.kind(), Trait::kOfOperators)) return AnswerOperator(m, question, outcome);
   if (question.kind() == v1::GET_LOCKS) return ListLocks(m, question, outcome);
@@ -529,7 +546,7 @@ void Master::AnswerProven(MasterContext& m, const Waiting& waiting, Time proven_
   switch (waiting.kind) {
     case Waiting::kRead:
       m.ctx.out.probes().Reach(PROBE(kReadConfirmedByRound));
-      return AnswerRead(m, waiting.conn, waiting.id, waiting.command);
+      return AnswerRead(m, waiting.conn, waiting.id, waiting.command, waiting.asked);
     case Waiting::kCreate:
       return AnswerCreate(m, waiting, proven_at);
     case Waiting::kKeepAlive: {
@@ -548,10 +565,7 @@ void Master::Settle(MasterContext& m) {
   ServeIfFlushed(m);
   AdmitFeatures(m);
   leases_.SetMembersVersion(m.ctx.now, MembersVersion(m.raft));
-  // No snapshot can replace entries that are not committed, so they would fill the volume.
-  const bool awaits_followers = m.raft.AwaitsFollowers(m.ctx.now, m.raft.configuration().election_min_ns());
-  const storage::Budget& budget = m.ctx.storage.budget();
-  writes_.SetDiskShare(m.ctx.storage.backlogged() || awaits_followers ? 0 : budget.part() / 2, budget.uncommitted_writes());
+  ShareDisk(m);
   const auto would_queue = [&m](const v1::Command& command) { return m.cell.WouldQueue(command); };
   if (writes_.RetryIsDue(m.ctx.now, creations_.proposed() > 0, would_queue)) RetryHeld(m);
   waiting_.AssignRound(phase_ == Phase::kServing, [&m] { return m.raft.StartRound(m.ctx); });

@@ -21,6 +21,7 @@
 #include "absl/container/btree_map.h"
 #include "absl/container/btree_set.h"
 #include "core/admission/overload.h"
+#include "core/admission/response_windows.h"
 #include "core/api/effects.h"
 #include "core/api/step.h"
 #include "core/cell/cell.h"
@@ -63,6 +64,7 @@ struct MasterContext {
   const Peers& peers;
   const Site& site;
   const zk::Service& zookeeper;  // to describe its sessions, and for its pace of steps
+  admission::ResponseWindows& windows;
 };
 
 // Lmax of L3: no lease is longer.
@@ -102,6 +104,8 @@ class Master {
   void OnCreateSession(MasterContext& m, ClientConn from, const v1::CreateSession& request);
   void OnKeepAlive(MasterContext& m, ClientConn from, const v1::KeepAlive& request);
   void OnRequest(MasterContext& m, ClientConn from, const v1::Request& request);
+  // Adds the ids of the requests that will be answered on `conn`.
+  void ListWaiting(ConnId conn, v1::Ping& list) const;
   // For how long the client at the end of `conn` may answer from its cache, counted from when it asked [L7]; 0: not now.
   Duration LeaseCache(const MasterContext& m, ConnId conn, const v1::Ping& question);
   // Whether LeaseCache grants anything; it does until told otherwise.
@@ -126,7 +130,7 @@ class Master {
   // Where the master is, as far as this replica knows.
   void Locate(const MasterContext& m, v1::Located& located) const;
   // Since when the oldest write waits for caches; kNever if none does.
-  Time HeldSince() const { return writes_.HeldSince(); }
+  Time HeldSince() const { return phase_ == Phase::kServing ? writes_.HeldSince() : kNever; }
 
   // ---- proxies, by the ids of core/replica/clients/channels.h (master_proxies.cc)
   void OnRenewal(MasterContext& m, ConnId proxy, const v1::Renewal& request);
@@ -161,7 +165,9 @@ class Master {
   void ServeDue(MasterContext& m, SessionId session);
   void AnswerProven(MasterContext& m, const Waiting& waiting, Time proven_at);
   void AnswerKeepAlive(MasterContext& m, SessionId session, Time proven_at);
-  void AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question);
+  // `received`: when the request came.
+  void AnswerRead(MasterContext& m, ConnId conn, uint64_t id, const v1::Command& question, Time received);
+  void FillAnswer(MasterContext& m, ConnId conn, const v1::Command& question, v1::Reply& reply);
   void AnswerCreate(MasterContext& m, const Waiting& waiting, Time proven_at);
   void Refuse(MasterContext& m, ConnId conn, const v1::Request& request, v1::Code code);
   void RefuseKeepAlive(MasterContext& m, ConnId conn, const v1::KeepAlive& request, v1::Code code,
@@ -183,6 +189,13 @@ class Master {
   // Proposes that the cell has the baseline, and the further features which all members know by now [D-66].
   void AdmitFeatures(MasterContext& m);
 
+  // ---- room (master_room.cc)
+  // What a client's command of so many bytes adds to the state, as far as that can matter; nothing if it does not fit [ST-19].
+  std::optional<uint64_t> GrowthOf(const MasterContext& m, const v1::Command& command, uint64_t bytes) const;
+  bool HasRoomForSession(const MasterContext& m) const;
+  // Lets as many commands go to the log as the disks and the members that are behind allow.
+  void ShareDisk(MasterContext& m);
+
   // ---- writes (master_writes.cc)
   // `bytes`: of its command, encoded.
   void WriteFor(MasterContext& m, ClientConn from, const v1::Request& request, uint64_t bytes, uint64_t growth);
@@ -196,7 +209,7 @@ class Master {
   uint64_t Invalidate(MasterContext& m, SessionId cacher, const Touch& touch);
   // Goes on without whoever was told and may not answer from its cache any more.
   void PassCaches(MasterContext& m);
-  bool Ready(const Held& write) const;
+  bool Ready(Held& write) const;
   void Propose(MasterContext& m, Held& write);
   void ProposeReserve(MasterContext& m);
   // For how long other sessions may still rely on locks whose nodes the command removes [D-86].

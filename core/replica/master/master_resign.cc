@@ -22,10 +22,7 @@ void Master::Resign(MasterContext& m) {
     request.set_nonce_low(nonce_low);
     RefuseCreate(m, conn, request, v1::NOT_MASTER);
   };
-  for (const auto& [index, pending] : writes_.pending()) send_elsewhere(pending.conn, pending.id, pending.session);
-  for (const Held& held : writes_.held()) {
-    if (held.from.session) send_elsewhere(held.from.conn, held.from.id, held.from.session);
-  }
+  for (const auto& [command, address] : writes_.in_flight()) send_elsewhere(address.conn, address.id, command.first);
   for (const Waiting& waiting : waiting_.all()) {
     if (waiting.kind == Waiting::kRead) send_elsewhere(waiting.conn, waiting.id, waiting.session);
     if (waiting.kind == Waiting::kCreate) refuse_creation(waiting.conn, waiting.command.nonce_high(), waiting.command.nonce_low());

@@ -33,8 +33,7 @@ void Master::OnCreateSession(MasterContext& m, ClientConn from, const v1::Create
   const Creation creation{from.conn, from.principal, request, m.ctx.now};
   // The master may be waiting for a KeepAlive of this very session, which its client cannot send before it has the response.
   if (phase_ == Phase::kRecovering) return CreatedBefore(m.cell, creation) ? Create(m, creation) : creations_.Defer(creation);
-  const bool full = writes_.pending().size() + creations_.proposed() >= config_->requests_inflight_max;
-  if (creations_.Redirect(creation) || (full && creations_.proposed() > 0)) return;
+  if (creations_.Redirect(creation) || creations_.proposed() >= config_->requests_inflight_max) return;
   if (request.takes_over() != 0 && !creations_.HasRoomForTakeover()) return;
   if (TakesOver(m, creation)) Create(m, creation);
 }
@@ -43,6 +42,7 @@ void Master::Create(MasterContext& m, const Creation& creation) {
   BRAMAH_CHECK(taken_over_);
   const SessionId made = CreatedBefore(m.cell, creation);
   if (made) return TellCreated(m, creation.conn, NonceOf(creation), made, creation.received);
+  if (!HasRoomForSession(m)) return RefuseCreate(m, creation.conn, creation.request, v1::TOO_MANY_SESSIONS);
   v1::Command command;
   command.set_kind(v1::CREATE_SESSION);
   command.set_nonce_high(creation.request.nonce_high());

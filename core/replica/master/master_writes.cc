@@ -46,7 +46,7 @@ void Master::WriteFor(MasterContext& m, ClientConn from, const v1::Request& requ
   // Whoever ends his session keeps nothing any more.
   if (command.kind() == v1::END_SESSION && caches_.Forget(session)) writes_.Wake();
   if (command.kind() == v1::NEW_SECRET) MakeSecret(m.secret, write->command);
-  write->deferred ? writes_.Hold(std::move(*write)) : Write(m, *write);
+  if (!writes_.Defer(*write)) Write(m, *write);
 }
 
 void Master::WriteOwn(MasterContext& m, v1::Command command) {
@@ -133,10 +133,10 @@ void Master::PassCaches(MasterContext& m) {
   }
 }
 
-bool Master::Ready(const Held& write) const {
+bool Master::Ready(Held& write) const {
   const bool own = Has(write.command.kind(), Trait::kDropsOwn) && !write.touches.empty();
   return WritePipeline::Fits(write) &&
-         !caches_.Cached(write.touches, SessionId(write.command.session()), own ? write.touches.front().id : 0);
+         !caches_.Cached(write.touches, SessionId(write.command.session()), own ? write.touches.front().id : 0, &write.blocker);
 }
 
 void Master::Propose(MasterContext& m, Held& write) {
@@ -173,7 +173,7 @@ void Master::ProposeReserve(MasterContext& m) {
 
 void Master::RetryHeld(MasterContext& m) {
   if (phase_ != Phase::kServing) return;
-  writes_.Retry([&](Held& held) { Prepare(m, held); }, [this](const Held& held) { return Ready(held); },
+  writes_.Retry([&](Held& held) { Prepare(m, held); }, [this](Held& held) { return Ready(held); },
                 [&](Held& held) { Propose(m, held); });
 }
 

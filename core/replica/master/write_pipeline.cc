@@ -16,6 +16,10 @@ constexpr uint64_t kLightCommand = 256;
 
 constexpr uint64_t Left(uint64_t places, uint64_t taken) { return places - std::min(places, taken); }
 
+bool MakesRoom(const v1::Command& command, uint64_t bytes) {
+  return Has(command.kind(), Trait::kGivesUp) && bytes <= kSmallCommand;
+}
+
 }  // namespace
 
 Time WritePipeline::HeldSince() const {
@@ -25,40 +29,27 @@ Time WritePipeline::HeldSince() const {
   return kNever;
 }
 
-WritePipeline::Held* WritePipeline::FindHeld(SessionId session, RequestSeq seq) {
-  for (Held& held : held_) {
-    if (held.from.session == session && held.from.seq == seq) return &held;
-  }
-  return nullptr;
+// Freed places go to the clients that were just answered, so each session has one place in any case [D-65].
+bool WritePipeline::HasRoom(SessionId session, uint64_t bytes) const {
+  return shares_.Admits(session, bytes, std::max<uint64_t>(Left(config_->requests_inflight_max, external_), 1));
 }
 
-// Freed places go to the clients that were just answered, so a retransmitted command might never find one. Each session therefore
-// has one place in any case. Its oldest command has two more than are free, which its later commands cannot take [D-65].
-bool WritePipeline::HasRoom(SessionId session, uint64_t bytes, bool oldest) const {
-  const uint64_t free = Left(config_->requests_inflight_max, pending_.size() + external_);
-  const uint64_t places = oldest ? free + 2 : std::max<uint64_t>(free, 1);
-  return shares_.Admits(session, bytes, std::min(places, Left(config_->writes_held_max, held_.size())));
+bool WritePipeline::ExternalWaitsForDisk(uint64_t bytes) const {
+  return external_ >= entries_share_ || (bytes > kLightCommand && external_bytes_ >= disk_share_);
 }
 
 WritePipeline::Held* WritePipeline::Admit(const Pending& from, const v1::Command& command) {
   BRAMAH_CHECK(from.session);
-  const auto copy = in_flight_.find({from.session, from.seq});
-  if (copy != in_flight_.end()) {
-    Held* const held = copy->second ? nullptr : FindHeld(from.session, from.seq);
-    Pending& pending = held != nullptr ? held->from : pending_[copy->second];
-    pending.conn = from.conn;
-    pending.id = from.id;
+  const auto [address, is_new] = in_flight_.insert_or_assign({from.session, from.seq}, Address{from.conn, from.id});
+  if (!is_new) return nullptr;
+  const uint64_t places = Left(config_->writes_held_max, held_.size() + deferred_.size());
+  if (!MakesRoom(command, from.bytes) && !shares_.Admits(from.session, from.bytes, places)) {
+    in_flight_.erase(address);  // Another copy may be in the log already, so it is not refused; the client asks again.
     return nullptr;
   }
-  const bool makes_room = Has(command.kind(), Trait::kGivesUp) && from.bytes <= kSmallCommand;
-  // Another copy may be in the log already, so it is not refused; the client asks again.
-  if (!makes_room && !HasRoom(from.session, from.bytes, from.seq.value() == command.first_outstanding())) return nullptr;
-  Held& write = arrived_;
-  write.deferred = !makes_room && (WaitsForDisk(from.bytes) || (deferred_bytes_ > 0 && from.bytes > kLightCommand));
-  if (write.deferred) deferred_bytes_ += from.bytes;
-  if (write.deferred && from.bytes <= kLightCommand) ++deferred_light_;
   growth_ += from.growth;
   shares_.Begin(from.session, from.bytes);
+  Held& write = arrived_;
   write.from = from;
   write.command = command;
   write.prepared = write.patient = false;
@@ -66,35 +57,39 @@ WritePipeline::Held* WritePipeline::Admit(const Pending& from, const v1::Command
   return &write;
 }
 
-bool WritePipeline::WaitsForDisk(uint64_t bytes) const {
-  if (disk_share_ == 0 || pending_.size() >= entries_share_) return true;
-  return bytes > kLightCommand && shares_.bytes() - deferred_bytes_ - external_bytes_ >= disk_share_;
+bool WritePipeline::Defer(Held& write) {
+  const Pending from = write.from;
+  const bool large = from.bytes > kLightCommand;
+  const bool is_full = pending_.size() >= std::min<uint64_t>(entries_share_, config_->requests_inflight_max) ||
+                       (large && IsDiskTaken(from.bytes));
+  const bool waits = is_full || deferred_.HasNext(large) || deferred_.Has(from.session);
+  if (!waits || MakesRoom(write.command, from.bytes)) return false;
+  deferred_bytes_ += from.bytes;
+  deferred_.Push(from.session, large, std::move(write));
+  return true;
 }
 
 void WritePipeline::SetDiskShare(uint64_t bytes, uint64_t entries) {
-  disk_share_ = bytes;
+  disk_share_ = std::min(bytes, config_->writes_bytes_max / 4);
   entries_share_ = entries;
-  if (deferred_bytes_ == 0 || WaitsForDisk(deferred_light_ > 0 ? 0 : UINT64_MAX)) return;
-  uint64_t places = entries - pending_.size();
-  for (Held& held : held_) {
-    if (!held.deferred || WaitsForDisk(held.from.bytes)) continue;
-    held.deferred = false;
-    deferred_bytes_ -= held.from.bytes;
-    if (held.from.bytes <= kLightCommand) --deferred_light_;
+  const uint64_t entries_max = std::min<uint64_t>(entries, config_->requests_inflight_max);
+  for (uint64_t places = Left(entries_max, pending_.size()); places > 0; --places) {
+    const bool has_large = deferred_.HasNext(/*large=*/true) && !IsDiskTaken();
+    if (!has_large && !deferred_.HasNext(/*large=*/false)) return;
+    large_went_ = has_large && !(large_went_ && deferred_.HasNext(/*large=*/false));
+    held_.push_back(deferred_.Pop(large_went_));
+    deferred_bytes_ -= held_.back().from.bytes;
     Wake();
-    if (--places == 0) return;
   }
 }
 
 void WritePipeline::Hold(Held&& write) {
   if (write.patient) patient_ = true;
-  if (write.from.session) in_flight_[{write.from.session, write.from.seq}] = LogIndex();
   held_.push_back(std::move(write));
 }
 
 void WritePipeline::Proposed(const Pending& from, LogIndex index) {
   if (!from.session) return;
-  in_flight_[{from.session, from.seq}] = index;
   const bool is_new = pending_.try_emplace(index, from).second;
   BRAMAH_CHECK(is_new);
 }
@@ -107,11 +102,21 @@ std::optional<WritePipeline::Pending> WritePipeline::TakeApplied(LogIndex index)
   return pending;
 }
 
-void WritePipeline::End(const Pending& pending) {
-  const bool was_in_flight = in_flight_.erase({pending.session, pending.seq}) != 0;
-  BRAMAH_CHECK(was_in_flight);
+WritePipeline::Pending WritePipeline::End(Pending pending) {
+  const auto address = in_flight_.find({pending.session, pending.seq});
+  BRAMAH_CHECK(address != in_flight_.end());
+  pending.conn = address->second.conn;
+  pending.id = address->second.id;
+  in_flight_.erase(address);
   growth_ -= pending.growth;
   shares_.End(pending.session, pending.bytes);
+  return pending;
+}
+
+void WritePipeline::ListWaiting(SessionId session, ConnId conn, v1::Ping& list) const {
+  for (auto at = in_flight_.lower_bound({session, RequestSeq()}); at != in_flight_.end() && at->first.first == session; ++at) {
+    if (at->second.conn == conn) list.add_waiting(at->second.id);
+  }
 }
 
 bool WritePipeline::StayPatient(Time now, bool creating, absl::FunctionRef<bool(const v1::Command&)> would_queue) {
@@ -126,16 +131,16 @@ bool WritePipeline::StayPatient(Time now, bool creating, absl::FunctionRef<bool(
          std::all_of(held_.begin(), held_.end(), [&](const Held& held) { return !held.patient || would_queue(held.command); });
 }
 
-void WritePipeline::Retry(absl::FunctionRef<void(Held&)> prepare, absl::FunctionRef<bool(const Held&)> ready,
+void WritePipeline::Retry(absl::FunctionRef<void(Held&)> prepare, absl::FunctionRef<bool(Held&)> ready,
                           absl::FunctionRef<void(Held&)> propose) {
   retry_held_ = false;
   patient_ = false;
   patient_until_ = kNever;
   for (Held& held : held_) {
     held.patient = false;
-    if (!held.deferred && (!held.prepared || ready(held))) prepare(held);
+    if (!held.prepared || ready(held)) prepare(held);
   }
-  const auto wait = std::stable_partition(held_.begin(), held_.end(), [&](const Held& held) { return !held.deferred && ready(held); });
+  const auto wait = std::stable_partition(held_.begin(), held_.end(), ready);
   for (auto at = held_.begin(); at != wait; ++at) propose(*at);
   held_.erase(held_.begin(), wait);
 }

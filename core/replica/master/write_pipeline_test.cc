@@ -64,22 +64,29 @@ TEST_F(WritePipelineTest, CommandsThatPassAWaitingOneKeepTheirOrder) {
 TEST_F(WritePipelineTest, ARetransmissionOnlyRedirectsTheResponse) {
   Hold(1);
   EXPECT_EQ(writes_.Admit(From(1, 4), command_), nullptr);
-  EXPECT_EQ(writes_.held().front().from.conn, ConnId(4));
+  EXPECT_EQ(writes_.in_flight().begin()->second.conn, ConnId(4));
   Retry();
   EXPECT_EQ(writes_.Admit(From(1, 6), command_), nullptr);
-  EXPECT_EQ(writes_.TakeApplied(LogIndex(1)).value().conn, ConnId(6));
+  EXPECT_EQ(writes_.End(writes_.TakeApplied(LogIndex(1)).value_or(From(9))).conn, ConnId(6));
+}
+
+// [D-129]
+TEST_F(WritePipelineTest, OnlyCommandsWhoseResponseGoesToAConnectionWaitThere) {
+  for (const uint64_t seq : {1, 2}) Hold(seq);
+  writes_.Admit(From(2, 4), command_);
+  v1::Ping list;
+  writes_.ListWaiting(SessionId(1), ConnId(4), list);
+  writes_.ListWaiting(SessionId(2), ConnId(2), list);
+  ASSERT_EQ(list.waiting_size(), 1);
+  EXPECT_EQ(list.waiting(0), 2U);
 }
 
 // [D-65]
-TEST_F(WritePipelineTest, AFullBudgetHasRoomForAnIdleSessionAndForItsOldestCommand) {
+TEST_F(WritePipelineTest, AFullBudgetOfZooKeeperHasRoomForAnIdleSessionAndForTheMainPort) {
   for (uint64_t other = 0; other < config_.requests_inflight_max; ++other) writes_.BeginExternal(SessionId(2 + other), 1);
   EXPECT_FALSE(writes_.HasRoom(SessionId(2), 1));
-  command_.set_first_outstanding(1);
-  Hold(2);
-  EXPECT_EQ(writes_.Admit(From(3), command_), nullptr);
-  Hold(1);
-  command_.set_first_outstanding(3);  // a false claim gains no further place
-  EXPECT_EQ(writes_.Admit(From(3), command_), nullptr);
+  EXPECT_TRUE(writes_.HasRoom(SessionId(1), 1));
+  for (const uint64_t seq : {1, 2, 3}) Hold(seq);
 }
 
 TEST_F(WritePipelineTest, AFullSessionMayOnlyGiveUpUntilACommandEnds) {
@@ -130,21 +137,22 @@ TEST_F(WritePipelineTest, MisuseFailsAnAssertion) {
 
 class DiskShareTest : public WritePipelineTest {
  protected:
-  // A write of this size arrives, from a session of its own.
-  void Arrive(uint64_t seq, uint64_t bytes) {
-    Held* const write = writes_.Admit({ConnId(2), seq, SessionId(seq), RequestSeq(seq), 0, bytes}, command_);
+  // A write of this size arrives, by default from a session of its own.
+  void Arrive(uint64_t seq, uint64_t bytes, uint64_t session = 0) {
+    const SessionId from(session == 0 ? seq : session);
+    Held* const write = writes_.Admit({ConnId(2), seq, from, RequestSeq(seq), 0, bytes}, command_);
     ASSERT_NE(write, nullptr);
-    writes_.Hold(std::move(*write));
+    if (!writes_.Defer(*write)) writes_.Hold(std::move(*write));
   }
 };
 
 // [ST-20]
 TEST_F(DiskShareTest, LargeWritesWaitForTheDiskInOrderAndLightOnesOnlyWhileItIsCongested) {
-  writes_.SetDiskShare(0, 100);
+  writes_.SetDiskShare(0, 0);
   for (const uint64_t seq : {1, 2, 3}) Arrive(seq, 1'000);
   Arrive(4, 10);
   EXPECT_TRUE(Retry().empty());
-  EXPECT_TRUE(writes_.ExternalWaitsForDisk());
+  EXPECT_TRUE(writes_.ExternalWaitsForDisk(10));
   writes_.SetDiskShare(1'000, 100);
   EXPECT_TRUE(IsDue(0));
   EXPECT_EQ(Retry(), (std::vector<uint64_t>{1, 4}));
@@ -156,7 +164,7 @@ TEST_F(DiskShareTest, LargeWritesWaitForTheDiskInOrderAndLightOnesOnlyWhileItIsC
 
 // [ST-19]
 TEST_F(DiskShareTest, OnlySoManyWritesAreUncommittedAndTheOthersFollowInOrder) {
-  writes_.SetDiskShare(0, 2);
+  writes_.SetDiskShare(0, 0);
   for (const uint64_t seq : {1, 2, 3}) Arrive(seq, 10);
   writes_.SetDiskShare(1'000, 2);
   EXPECT_EQ(Retry(), (std::vector<uint64_t>{1, 2}));
@@ -168,14 +176,41 @@ TEST_F(DiskShareTest, OnlySoManyWritesAreUncommittedAndTheOthersFollowInOrder) {
   EXPECT_EQ(Retry(), std::vector<uint64_t>{3});
 }
 
+// [D-65]
+TEST_F(DiskShareTest, SessionsTakeTurnsAndEachKeepsItsOrder) {
+  writes_.SetDiskShare(0, 0);
+  Arrive(1, 1'000, /*session=*/7);
+  Arrive(2, 10, /*session=*/7);
+  Arrive(3, 10, /*session=*/7);
+  Arrive(4, 10);
+  Arrive(5, 10);
+  EXPECT_TRUE(writes_.held().empty());
+  writes_.SetDiskShare(0, 100);
+  EXPECT_EQ(Retry(), (std::vector<uint64_t>{4, 5}));
+  EXPECT_TRUE(writes_.ExternalWaitsForDisk(1'000));
+  EXPECT_FALSE(writes_.ExternalWaitsForDisk(10));
+  writes_.SetDiskShare(0, 0);
+  Arrive(6, 10);
+  writes_.SetDiskShare(1'000, 100);
+  EXPECT_EQ(Retry(), (std::vector<uint64_t>{1, 6, 2, 3}));
+}
+
+// [D-129]
+TEST_F(DiskShareTest, ClientsAreToldToSlowDownLongBeforeAWriteIsDropped) {
+  for (uint64_t seq = 1; seq <= 16; ++seq) Arrive(seq, 1 << 20);
+  EXPECT_FALSE(writes_.crowded());
+  Arrive(17, 1 << 20);
+  EXPECT_TRUE(writes_.crowded());
+}
+
 TEST_F(DiskShareTest, ZooKeepersUncommittedWritesAreCountedSeparately) {
   writes_.SetDiskShare(1'000, 2);
   writes_.BeginExternal(SessionId(1), 10);
-  EXPECT_FALSE(writes_.ExternalWaitsForDisk());
+  EXPECT_FALSE(writes_.ExternalWaitsForDisk(10));
   writes_.BeginExternal(SessionId(1), 10);
-  EXPECT_TRUE(writes_.ExternalWaitsForDisk());
+  EXPECT_TRUE(writes_.ExternalWaitsForDisk(10));
   writes_.EndExternal(SessionId(1), 10);
-  EXPECT_FALSE(writes_.ExternalWaitsForDisk());
+  EXPECT_FALSE(writes_.ExternalWaitsForDisk(10));
 }
 
 }  // namespace

@@ -101,7 +101,12 @@ void DescribeEach(const raft::Raft& raft, Time now, const v1::Configuration& con
     state.set_silent_ns(SilenceOf(raft, now, id));
     state.set_unheard(!raft.HeardFrom(id).has_value());
     const raft::Progress* const progress = raft.progress().Find(id);
-    if (progress != nullptr) state.set_tried_ns(now - progress->added_at.value_or(raft.elected_at()));
+    if (progress == nullptr) continue;
+    state.set_tried_ns(now - progress->added_at.value_or(raft.elected_at()));
+    if (progress->match >= raft.commit()) continue;
+    const LogIndex lacked = progress->match.Next();
+    const Duration age = lacked > raft.log().base() ? raft.ClusterTime(now) - raft.log().TimeAt(lacked) : kNever;
+    state.set_behind_ns(std::min(age, now - progress->current_at.value_or(now - state.tried_ns())));
   }
 }
 

@@ -7,14 +7,6 @@
 #include "core/base/check.h"
 
 namespace bramah::replica {
-namespace {
-
-// The log may take so many times as much room on the disk as the state: with few writes at a time each takes a block.
-constexpr uint64_t kRoomFactor = 4;
-constexpr uint64_t kRoomMin = 64 << 20;
-
-}  // namespace
-
 void Compaction::Restart(uint64_t state_bytes) {
   *this = Compaction(config_);
   state_bytes_ = state_bytes;
@@ -54,7 +46,8 @@ void Compaction::Continue(raft::Context& ctx, raft::Raft& raft, cell::Cell& cell
     stage_ = Stage::kNone;
   }
   if (stage_ == Stage::kNone) {
-    const uint64_t room = std::min(ctx.storage.budget().log_compacted(), std::max(kRoomMin, kRoomFactor * state_bytes_));
+    // With few writes at a time each takes a block, so a log can be long before a snapshot is due.
+    const uint64_t room = ctx.storage.budget().log_compacted(state_bytes_);
     const bool long_log = ctx.storage.log_bytes() >= room && applied > raft.snapshot_index();
     if (long_log || wanted_ > raft.snapshot_index() || ctx.storage.NeedsHealing(applied)) Begin(ctx, raft, cell, applied, !long_log);
   }

@@ -132,7 +132,7 @@ class LoneFrontEnd final : private Replica {
   Time ChargeRequest(const std::string& principal, Time arrived) override { return pace_->Charge(now_, principal, arrived); }
   void ChargeResponse(const std::string& principal, size_t bytes) override { pace_->Answered(now_, principal, bytes); }
   bool HasRoom(SessionId, uint64_t) const override { return writes_ < writes_max; }
-  bool WaitsForDisk() const override { return disk_lags; }
+  bool WaitsForDisk(uint64_t) const override { return disk_lags; }
   uint64_t RoomToGrow(bool) const override { return UINT64_MAX; }
   void BeginWrite(SessionId, uint64_t) override { ++writes_; }
   void EndWrite(SessionId, uint64_t) override { --writes_; }

@@ -26,7 +26,7 @@ uint64_t LockLossChecker::HandleInUse(uint32_t client, HandleId at_master) const
 
 void LockLossChecker::BeforeEntry(const cell::Cell& cell) {
   holdings_.clear();
-  for (const Position instance : cell.tree().locked()) {
+  for (const auto& [path, instance] : cell.tree().locked()) {
     const lock::Node& node = *cell.tree().Find(instance);
     for (const auto& [owner, hold] : node.lock.holders()) holdings_.push_back({owner, instance, node.path});
   }

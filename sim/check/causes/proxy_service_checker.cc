@@ -15,6 +15,13 @@ void ProxyServiceChecker::AfterStep(const ProcessStep& step) {
     if (relay.has_renewal()) asked_at_ = step.local;
     if (relay.close()) link_.channels.erase(relay.channel());
   });
+  if (const auto* const ping = step.Received<v1::Ping>(); ping != nullptr && pings_[step.received.conn] == ping->number()) {
+    pings_[step.received.conn] = 0;
+  }
+  step.ForEachSent<v1::Ping>([&](ConnId conn, const v1::Ping& ping) {
+    const auto* const relay = step.Received<v1::Relay>();
+    if (!ping.reply() && (relay == nullptr || !relay->has_ping())) pings_[conn] = ping.number();
+  });
   // A response that the proxy sends without a message from the master is its own.
   if (step.Received<v1::Relay>() == nullptr) {
     step.ForEachSent<v1::KeepAliveReply>(
@@ -75,7 +82,7 @@ void ProxyServiceChecker::CheckCacheHit(const ProcessStep& step, const v1::Reque
                          read.with_stat() == cached.with_stat() && read.after().empty();
   if (!same_read || request.epoch() != link_.epoch || step.local >= link_.cache_end) return;
   const Channel& channel = link_.channels[step.received.conn.value()];
-  if (channel.session != read.session()) return;
+  if (channel.session != read.session() || pings_[step.received.conn] != 0) return;
   bool answered = false;
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) { answered = answered || reply.id() == request.id(); });
   step.Judged("cause.feature");

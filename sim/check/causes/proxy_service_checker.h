@@ -11,6 +11,7 @@
 //   cause.feature/proxy_cache_hit  A proxy serves a repeated read from its cache while its cache lease runs [D-95].
 //                                  Broken by: a client reads /f twice, and the proxy passes both reads on to the master.
 //                                  Only the latest cacheable read is checked, for the same session, and until any invalidation.
+//                                  It may wait while the client has not acknowledged earlier responses [D-129].
 #ifndef BRAMAH_SIM_CHECK_CAUSES_PROXY_SERVICE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_PROXY_SERVICE_CHECKER_H_
 
@@ -60,6 +61,7 @@ class ProxyServiceChecker {
   const CauseSettings* settings_;
   LastDisruption disrupted_;
   Link link_;
+  std::map<ConnId, uint64_t> pings_;  // For each client, the number of the proxy's Ping that it has not answered, or 0.
   bool listens_ = false;  // The proxy has begun to accept clients.
   Time asked_at_ = 0;     // When the proxy last asked for leases, by its own clock.
   Time excused_at_ = 0;   // When the proxy last served or was disrupted, in real time.

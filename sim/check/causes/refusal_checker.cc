@@ -20,18 +20,31 @@ bool ReachesApplication(v1::Code code) {
          code != v1::SESSION_CLOSING && code != v1::UNAVAILABLE;
 }
 
-// Each node counts with so many bytes beside its name and its contents [ST-19].
+// Each node counts with so many bytes beside its name and its contents. A kept result, or a handle, takes no more [ST-19].
 constexpr uint64_t kBytesPerStoredNode = 128;
 
 uint64_t NodeBytesOf(const v1::Command& command) {
   return kBytesPerStoredNode * static_cast<uint64_t>(1 + command.parts_size() + command.otherwise_size());
 }
 
+uint64_t SessionBytesOf(const v1::Command& command) { return NodeBytesOf(command) + kBytesPerStoredNode; }
+
+// The state apart from the names and contents of the native nodes. The checker does not see the writes of ZooKeeper's clients
+// that are in flight, which take up to 1/64 of the room [ST-20].
+uint64_t OverheadOf(const cell::Cell& cell, uint64_t room) {
+  uint64_t bytes = kBytesPerStoredNode * cell.node_count() + cell.SessionBytes() + cell.tree().acl_bytes();
+  bytes += cell.delays().stored_bytes();
+  if (const zk::Store* const store = cell.zookeeper()) {
+    bytes += store->tree().bytes() + kBytesPerStoredNode * (store->tree().nodes().size() + store->sessions().size()) + room / 64;
+  }
+  return bytes;
+}
+
 }  // namespace
 
 RefusalChecker::RefusalChecker(const CauseSettings& settings, ClientRequests* requests, Reporter* reporter)
     : limits_(settings.limits),
-      volume_bytes_(settings.volume_bytes),
+      rooms_(settings.replicas + 1, settings.volume_bytes),
       requests_(requests),
       reporter_(reporter),
       leaders_(settings.replicas + 1) {}
@@ -59,6 +72,8 @@ void RefusalChecker::CollectForRefused(const ProcessStep& step, const std::funct
 
 void RefusalChecker::AfterReplicaStep(const ProcessStep& step) {
   const replica::ServerView& view = *step.server;
+  if (const auto* const boot = std::get_if<Boot>(&step.input)) rooms_[step.number] = boot->room_bytes;
+  if (const auto* const room = std::get_if<DiskRoom>(&step.input)) rooms_[step.number] = room->bytes;
   if (view.role == replica::Role::kLeader) FollowLeader(step);
   Leadership& leader = leaders_[step.number];
   const bool reconfigured = view.configured_at != leader.configured_at;
@@ -78,7 +93,7 @@ void RefusalChecker::AfterReplicaStep(const ProcessStep& step) {
   for (uint32_t client = 1; step.Has(CoreEvent::kAclChanged) && client <= requests_->size(); ++client) {
     CollectCauses(*view.cell, requests_->Of(client).session);
   }
-  if (volume_bytes_ != 0) CollectForVolume(step);
+  if (rooms_[step.number] != 0) CollectForVolume(step);
   if (reconfigured) leader.configuration = *view.configuration;
   leader.configured_at = view.configured_at;
 }
@@ -103,8 +118,14 @@ void RefusalChecker::CollectForVolume(const ProcessStep& step) {
   if (request != nullptr && request->command().seq() != 0 && Epoch(request->epoch()) >= step.server->epoch) {
     const v1::Command& write = request->command();
     Write& known = unanswered[{write.session(), write.seq()}];
-    known = {.bytes = write.ByteSizeLong() + NodeBytesOf(write), .copies = known.copies + 1};
+    known = {.bytes = write.ByteSizeLong() + NodeBytesOf(write) + SessionBytesOf(write), .copies = known.copies + 1};
   }
+  const auto collect = [&](uint32_t client) {
+    uint64_t in_flight = 0;
+    for (const auto& [command, write] : unanswered) in_flight += write.bytes;
+    ClientRecord& record = requests_->Of(client);
+    for (auto& [id, call] : record.calls) CollectForRoom(step, record, in_flight, call);
+  };
   step.ForEachSent<v1::Reply>([&](ConnId, const v1::Reply& reply) {
     const v1::Code code = reply.outcome().code();
     const auto answered = unanswered.find({reply.session(), reply.outcome().seq()});
@@ -113,29 +134,34 @@ void RefusalChecker::CollectForVolume(const ProcessStep& step) {
       if (!refuses_session || answered->second.copies == 1) unanswered.erase(answered);
     }
     const uint32_t refused_client = code == v1::CELL_FULL ? requests_->ClientOf(SessionId(reply.session())) : 0;
-    if (refused_client != 0) {
-      uint64_t in_flight = 0;
-      for (const auto& [command, write] : unanswered) in_flight += write.bytes;
-      cell::Limits reduced = limits_;
-      ClientRecord& record = requests_->Of(refused_client);
-      for (auto& [id, call] : record.calls) {
-        reduced.bytes_max = BytesAllowedByVolume(*step.server->cell, call.command, in_flight);
-        call.causes.Add(RefusalsInState(*step.server->cell, reduced, record.session, record.principal, call.command));
-      }
-    }
+    if (refused_client != 0) collect(refused_client);
+  });
+  step.ForEachSent<v1::CreateSessionReply>([&](ConnId, const v1::CreateSessionReply& reply) {
+    for (uint32_t client = 1; reply.code() == v1::TOO_MANY_SESSIONS && client <= requests_->size(); ++client) collect(client);
   });
 }
 
-// The state may take a quarter of the volume, and 1/128 more for the empty file of a lock [ST-19]. The checker does not see the
-// writes of ZooKeeper's clients that are in flight, which take up to 1/64 [ST-20].
-uint64_t RefusalChecker::BytesAllowedByVolume(const cell::Cell& cell, const v1::Command& command, uint64_t in_flight) const {
-  const bool for_lock = command.kind() == v1::OPEN && command.contents().empty();
-  const uint64_t allowed = volume_bytes_ / 64 * 16 + (for_lock ? volume_bytes_ / 64 / 2 : 0);
-  uint64_t others = in_flight + NodeBytesOf(command) + kBytesPerStoredNode * cell.node_count();
-  if (const zk::Store* const store = cell.zookeeper()) {
-    others += store->tree().bytes() + kBytesPerStoredNode * store->tree().nodes().size() + volume_bytes_ / 64;
-  }
-  return allowed - std::min(allowed, others);
+// The state may take a quarter of the room, and 1/128 more for the empty file of a lock, for handles and for results. These may
+// take 1/256 in any case [ST-19].
+void RefusalChecker::CollectForRoom(const ProcessStep& step, const ClientRecord& record, uint64_t in_flight,
+                                    OpenCall& call) const {
+  const cell::Cell& cell = *step.server->cell;
+  const v1::Command& command = call.command;
+  const uint64_t part = rooms_[step.number] / 64;
+  const uint64_t others = OverheadOf(cell, rooms_[step.number]) + in_flight;
+  const uint64_t of_locks = 16 * part + part / 2;
+  const uint64_t allowed = command.kind() == v1::OPEN && command.contents().empty() ? of_locks : 16 * part;
+  cell::Limits reduced = limits_;
+  reduced.bytes_max = allowed - std::min(allowed, others + NodeBytesOf(command));
+  call.causes.Add(RefusalsInState(cell, reduced, record.session, record.principal, command));
+  const bool is_full = cell.tree().bytes() + others + SessionBytesOf(command) > of_locks;
+  const bool has_reserve = cell.SessionBytes() + in_flight + SessionBytesOf(command) <= part / 4;
+  const bool frees = Is(ThroughHandle(command.kind()), Fact::kRemovesNode) || Is(command.kind(), Fact::kEndsHandle) ||
+                     command.kind() == v1::RELEASE || command.kind() == v1::END_SESSION;
+  call.causes.AddIf(is_full && !has_reserve && !frees && Is(command.kind(), Fact::kReplicated), v1::CELL_FULL);
+  const uint64_t of_sessions = 2 * kBytesPerStoredNode * (cell.session_count() + requests_->size());
+  const bool takes_session = of_sessions <= part / 4 || cell.tree().bytes() + others + of_sessions <= of_locks;
+  call.causes.AddIf(command.kind() == v1::OPEN_SESSION && !takes_session, v1::TOO_MANY_SESSIONS);
 }
 
 void RefusalChecker::CollectForMembers(const ProcessStep& step, const v1::Configuration& configuration, SessionId session) {

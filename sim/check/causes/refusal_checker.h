@@ -73,8 +73,8 @@ class RefusalChecker {
   void FollowLeader(const ProcessStep& step);
   // Follows a leader's writes in flight, and collects the causes that they give for CELL_FULL.
   void CollectForVolume(const ProcessStep& step);
-  // Returns the limit that the volume sets to the names and contents of `cell`, for this command.
-  uint64_t BytesAllowedByVolume(const cell::Cell& cell, const v1::Command& command, uint64_t in_flight) const;
+  // Collects the causes that a leader's room on its volume gives to one call. `in_flight`: the bytes of its unanswered writes.
+  void CollectForRoom(const ProcessStep& step, const ClientRecord& record, uint64_t in_flight, OpenCall& call) const;
   // Collects causes for the session's calls of CHANGE_MEMBERS and HAND_OVER, from what the leader knows of these members.
   void CollectForMembers(const ProcessStep& step, const v1::Configuration& configuration, SessionId session);
   // Returns whether a handle that `open` has just made lacks a right that it should have.
@@ -86,7 +86,7 @@ class RefusalChecker {
   bool HasCause(const ClientRecord& record, const OpenCall& call, v1::Code code, const cell::Cell* cell) const;
 
   cell::Limits limits_;  // The cell's limits.
-  uint64_t volume_bytes_;  // 0: volumes have no size.
+  std::vector<uint64_t> rooms_;  // What each replica was last told of the room on its volume, by its id. 0: it has no limit.
   ClientRequests* requests_;
   Reporter* reporter_;
   std::set<std::string> sequencers_;  // The sequencers that applications have been given.

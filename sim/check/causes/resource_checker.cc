@@ -24,8 +24,8 @@ constexpr Duration kUnsyncedIdleMax = kSecond + 2 * kIdleStepMax;
 constexpr Duration kSegmentRetry = 200 * kMillisecond;
 // This many other batches may be written while entries wait.
 constexpr int kOvertakenMax = 12;
-// On a volume of a fixed size, the log may also wait for a snapshot, and for the removal of the segments that it covers.
-constexpr int kOvertakenOnVolumeMax = 48;
+// At its limit, the log may also wait for a snapshot, and for the removal of the segments that it covers.
+constexpr int kOvertakenAtLimitMax = 48;
 // Unwritten entries are in three places: the backlog, the writes in flight and the batch that is being written. Each may take
 // 1/64 of the volume, and overshoot that by one entry. Together they may take 1/16 of the volume and three entries.
 constexpr uint64_t kVolumesPerUnwritten = 16;
@@ -61,6 +61,7 @@ void ResourceChecker::AfterStep(const ProcessStep& step) {
   own.alive_at = step.at;
   if (settings_.syncs_every_second) CheckLateSync(step, own);
   CheckLag(step, own);
+  if (settings_.volume_bytes != 0) CheckSnapshot(step);
   if (view.ready && EndsInputBatch(step) && step.local >= own.next_sample) {
     own.next_sample = step.local + kResourceSamplePeriod;
     CheckBacklog(step);
@@ -113,7 +114,7 @@ void ResourceChecker::CheckLag(const ProcessStep& step, Replica& own) const {
   // An installed snapshot replaces the entries that wait.
   const bool entries_wait = view.ready && view.durable < view.log->last() && !view.IsInstallingSnapshot();
   if (entries_wait && !was_writing_log && failed == nullptr) {
-    const int overtaken_max = settings_.volume_bytes == 0 ? kOvertakenMax : kOvertakenOnVolumeMax;
+    const int overtaken_max = settings_.volume_bytes != 0 || settings_.has_scaled_limits ? kOvertakenAtLimitMax : kOvertakenMax;
     if (own.idle <= kIdleDiskMax && own.overtaken <= overtaken_max) return;
     step.Report("resource.log_lag", absl::StrCat("does not write the ", view.log->last() - view.durable,
                                                  " entries that wait, although its disk has done ", own.overtaken,
@@ -166,6 +167,18 @@ void ResourceChecker::CheckState(const ProcessStep& step) const {
   step.Judged("resource.disk");
   if (bytes > bytes_max) {
     step.Report("resource.disk", absl::StrCat("has a state of ", bytes, " bytes, more than a quarter of its volume"));
+  }
+}
+
+// Sessions may take another 1/64 of the volume, and so may the writes in flight [ST-19].
+void ResourceChecker::CheckSnapshot(const ProcessStep& step) const {
+  for (const Effects::Ref ref : step.effects.ops()) {
+    if (ref.op != Effects::Op::kDisk) continue;
+    for (const FileOp& op : step.effects.file_ops(step.effects.disk(ref))) {
+      if (op.file.kind != FileKind::kSnapshotTmp || op.offset + op.length <= settings_.volume_bytes / 64 * 18) continue;
+      return step.Report("resource.disk/snapshot", absl::StrCat("writes a snapshot of ", op.offset + op.length,
+                                                                " bytes, far more than a quarter of its volume"));
+    }
   }
 }
 

@@ -34,6 +34,7 @@ struct ResourceSettings {
   bool syncs_every_second = false;  // Whether replicas acknowledge entries once they are written, and sync them later.
   Duration slowed_for = 0;          // The length of the longest SLOW_CPU, during which a timer may wait behind other inputs.
   Quorums quorums = {};
+  bool has_scaled_limits = false;  // Whether the log reaches its limit on a disk of any size.
 };
 
 // One checker serves all replicas of a cell.
@@ -88,6 +89,8 @@ class ResourceChecker {
   void CheckEviction(const ProcessStep& step, Replica& own) const;
   // Checks the size of the replicated state.
   void CheckState(const ProcessStep& step) const;
+  // Checks the size of the snapshot that the step writes, which also holds sessions, handles and results.
+  void CheckSnapshot(const ProcessStep& step) const;
   // Checks a replica that has given up a valid leader lease in this step.
   void CheckStepDown(const ProcessStep& step, const Replica& own) const;
   // Checks a leader that has stepped down in this step, because no majority has answered it since its lease ended.

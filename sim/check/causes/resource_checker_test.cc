@@ -69,6 +69,14 @@ TEST_F(ResourceCheckerTest, AStateBeyondAQuarterOfTheVolumeIsReported) {
   EXPECT_EQ(Reported(), "resource.disk");
 }
 
+TEST_F(ResourceCheckerTest, ASnapshotFarBeyondAQuarterOfTheVolumeIsReported) {
+  for (const uint64_t bytes : {45'000, 45'001}) {
+    out().Disk(Lane::kBulk, 1, {{.kind = FileOp::kWrite, .file = {FileKind::kSnapshotTmp, 1}, .length = bytes}});
+    checker_.AfterStep(OfReplica(0));
+    EXPECT_EQ(Reported(), bytes == 45'000 ? "" : "resource.disk/snapshot");
+  }
+}
+
 TEST_F(ResourceCheckerTest, OnlyABusyDiskExplainsEntriesThatWaitForLong) {
   AppendEntries(1);
   out().Disk(Lane::kLog, 1, {});

@@ -64,7 +64,7 @@ void AclChecker::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
     const bool tells_of_node = notice.kind != v1::EVENT_LOCK_REQUESTED && notice.kind != v1::EVENT_DENIED;
     if (tells_of_node) check({notice.session, notice.handle}, &cell::AccessView::read, " gets an event of ");
   }
-  for (const Position instance : cell.tree().locked()) {
+  for (const auto& [path, instance] : cell.tree().locked()) {
     const lock::Node& node = *cell.tree().Find(instance);
     if (node.acl->names.write == "everyone") continue;
     for (const auto& [since, waiter] : node.lock.waiters()) check(waiter.owner, &cell::AccessView::write, " waits for ");

@@ -53,6 +53,15 @@ absl::StatusOr<v1::Plan> WithPrograms(const std::string& profile, const PlanOpti
   return Expand(plan);
 }
 
+absl::StatusOr<v1::Plan> Saturated(const PlanOptions& options, v1::Plan& plan) {
+  DrawSaturatedCell(plan);
+  if (options.profile.empty()) plan.set_comment("default swarm, profile saturation");
+  if (options.quorum_reads) plan.mutable_knobs()->set_quorum_reads(*options.quorum_reads);
+  if (options.exact_duration || options.duration != PlanOptions().duration) plan.set_duration_ns(options.duration);
+  if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
+  return Expand(plan);
+}
+
 // Draws the processes of the plan, and what they run on.
 v1::Plan DrawCell(uint64_t seed, const PlanOptions& options, Dice& dice) {
   v1::Plan plan;
@@ -146,6 +155,7 @@ absl::StatusOr<v1::Plan> DrawWholePlan(uint64_t seed, const PlanOptions& options
   Settings settings = DrawSettings(plan);
   settings.may_shorten = !options.exact_duration && options.duration == PlanOptions().duration;
   if (!programs.empty()) return WithPrograms(programs, options, settings, plan);
+  if (IsSaturated(seed, options)) return Saturated(options, plan);
   ApplyProfile(*profile, options, dice, settings, plan);
   const Layers layers = LayersOf(options, settings);
   DrawMembers(layers, options, settings, plan);

@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/string_view.h"
+#include "sim/plan/generator/settings.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/quorums.h"
 
@@ -79,6 +80,9 @@ std::vector<std::string> LeftOutBy(const PlanOptions& options) {
   if (options.service != 0) {
     add_sentence("a service leaves out ", {expected.stories, expected.replacements, expected.pods, expected.proxies,
                                            expected.member_changes, expected.zookeeper, expected.busy_holder});
+  }
+  if (options.profile == kSaturation && !IsSaturated(/*seed=*/0, options)) {
+    sentences.push_back("a fixed cell or a service leaves out the saturating load");
   }
   return sentences;
 }

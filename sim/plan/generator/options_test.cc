@@ -27,6 +27,7 @@ std::set<std::string> IngredientsOf(const v1::Plan& plan) {
     if (operation.joins() != 0) found.insert("join");
     if (operation.path() == "/busy_lock") found.insert("busy_holder");
   }
+  if (LimitsDivisorOf(plan) > 1) found.insert("scaled");
   if (plan.pods()) found.insert("pods");
   if (plan.proxies() > 0) found.insert("proxy");
   if (plan.program_size() > 0) found.insert("program");
@@ -65,6 +66,7 @@ const std::map<std::string, std::string> kIngredientsOfProfile = {
     {"pods", "pods"},
     {"dense", "late"},
     {"random-calls", "RANDOM"},
+    {"saturation", "scaled"},
 };
 
 // How LeftOutBy names an ingredient.
@@ -72,6 +74,7 @@ const std::map<std::string, std::string> kNameOfIngredient = {
     {"story", "restores"},   {"REPLACE", "replacements"},       {"proxy", "proxies"},
     {"program", "programs"}, {"busy_holder", "busy holder"},    {"BIT_FLIP", "bit flips"},
     {"join", "membership"},  {"ZK_WRITE", "ZooKeeper clients"}, {"pods", "pods"},
+    {"scaled", "saturating load"},
 };
 
 const std::map<std::string, std::function<void(PlanOptions&)>> kOptionSetters = {

@@ -508,6 +508,7 @@ constexpr Profile kProfiles[] = {
     {"slew", "time daemons slew clocks by up to 25 %; the slew is detected, so all invariants must hold", Slew},
     {"overload", "bursts of clients, leases that grow and shrink, master faults during those changes, leaked handles", Overload},
     {"strangers", "replicas and clients are misrouted to another cell with the same name", Strangers},
+    {"saturation", "large files with scaled-down limits: slow links, busy disks, members that catch up, full volumes", nullptr},
     {"rounds", "quorum reads, slow confirmation rounds, masters that stall during a round", Rounds},
     {"stalls", "master stalls that outlast an election, clients that quickly try other replicas", Stalls},
     {"lapse", "removal of long-held locks, clients that return after their leases expire, master crashes in between", Lapse},

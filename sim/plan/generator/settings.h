@@ -185,6 +185,12 @@ void AddClocks(const Settings& settings, v1::Plan& plan);
 // of the default duration may become shorter.
 void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan);
 
+// Whether the seed's plan is that of DrawSaturatedCell. That sets its own cell, so it is not if the user has fixed one.
+bool IsSaturated(uint64_t seed, const PlanOptions& options);
+// saturation_plan.cc. Replaces all that the plan has but its seed, and adds workloads and faults.
+inline constexpr std::string_view kSaturation = "saturation";
+void DrawSaturatedCell(v1::Plan& plan);
+
 // Gives a long plan with very frequent heartbeats the default interval, because they would take much of its CPU time.
 void ThinHeartbeats(v1::Plan& plan);
 

@@ -4,6 +4,7 @@
 
 #include "sim/plan/generator/profile_parts.h"
 #include "sim/plan/plan.h"
+#include "sim/plan/quorums.h"
 #include "sim/plan/timing.h"
 
 namespace bramah::sim {
@@ -17,7 +18,8 @@ struct SwarmShare {
 
 // All but "lying-clock", which breaks an assumption, and "bench", which is a fixed load.
 constexpr SwarmShare kSwarmShares[] = {
-    {"", 9, 17},            {"random-calls", 1, 6}, {"lapse", 2, 40},           {"zookeeper-burst", 1, 18},
+    {"", 5, 17},            {kSaturation, 4, 17},
+    {"random-calls", 1, 6}, {"lapse", 2, 40},       {"zookeeper-burst", 1, 18},
     {"dense", 7, 40},       {"random-calls", 1, 6}, {"pods", 1, 24},            {"cache", 6, 8},
     {"random-calls", 1, 6}, {"operator", 7, 36},    {"pods", 1, 24},            {"short-reigns", 4, 13},
     {"members", 5, 18},     {"proxies", 8, 45},     {"failover", 3, 12},        {"compact", 3, 12},
@@ -93,9 +95,17 @@ Duration AffordablePart(Duration duration, const v1::Plan& plan) {
 
 }  // namespace
 
+bool IsSaturated(uint64_t seed, const PlanOptions& options) {
+  if (FixesCell(options) || options.replicas || options.service != 0 || SetsQuorums(options)) return false;
+  if (!options.profile.empty()) return options.profile == kSaturation;
+  const bool is_default = !options.quorum_reads && !options.exact_duration && options.duration == PlanOptions().duration;
+  return is_default && ShareOfSeed(seed).profile == kSaturation;
+}
+
 void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
   const SwarmShare& share = ShareOfSeed(plan.seed());
-  plan.set_comment("default swarm, profile " + std::string(share.profile.empty() ? "none" : share.profile));
+  const bool has_profile = FindProfile(share.profile)->apply != nullptr;
+  plan.set_comment("default swarm, profile " + std::string(has_profile ? share.profile : "none"));
   const auto several = static_cast<uint32_t>(dice.In(2, 6));
   if (dice.Hit(850'000) && plan.clients() == 1) plan.set_clients(several);
   TemperFaults(dice, settings, plan);

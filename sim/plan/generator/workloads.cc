@@ -148,7 +148,7 @@ void AddFrequentAclChanges(const Settings& settings, v1::Plan& plan) {
   AddWorkload(settings, plan, v1::Operation::MAKE_DIRECTORY, "acl", 10'000);
   AddWorkload(settings, plan, v1::Operation::GRANT, "acl/a", 40'000);
   AddWorkload(settings, plan, v1::Operation::SET_ACL, "f", 20'000);
-  AddWorkload(settings, plan, v1::Operation::SET_ACL, "l", 3'000);
+  AddWorkload(settings, plan, v1::Operation::SET_ACL, "l", 8'000);
 }
 
 }  // namespace

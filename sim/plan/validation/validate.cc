@@ -74,6 +74,7 @@ void CheckKnobs(const v1::Knobs& knobs, Complaints& bad) {
            "must be below half of election_min_ns");
   const bool lease = knobs.lease_ns() > 0 && knobs.keepalive_margin_ns() > 0;
   bad.Need(!lease || knobs.keepalive_margin_ns() < knobs.lease_ns(), "knobs.keepalive_margin_ns", "must be below lease_ns");
+  bad.Need(knobs.limits_divisor() <= 1'024, "knobs.limits_divisor", knobs.limits_divisor(), " is more than 1024");
   const uint64_t segment = knobs.segment_bytes();
   bad.Need(segment == 0 || (segment >= 4'096 && segment <= (1u << 30)), "knobs.segment_bytes", segment,
            " is not in 4096..1073741824");
@@ -375,6 +376,7 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
     bad.Need(rate == 0 || rate >= 1'000, field, rate, " is less than 1000");
   };
   bandwidth(plan.network().bytes_per_second(), "network.bytes_per_second");
+  bandwidth(plan.network().client_bytes_per_second(), "network.client_bytes_per_second");
   bandwidth(plan.network().interface_bytes_per_second(), "network.interface_bytes_per_second");
   bandwidth(plan.disk().bytes_per_second(), "disk.bytes_per_second");
   for (int i = 0; i < plan.release_size(); ++i)

@@ -93,7 +93,7 @@ OperatorSettings OperatorSettingsOf(const v1::Plan& plan) {
   settings.operators = plan.operators();
   settings.vote_promise = !plan.knobs().no_vote_promise();
   settings.maintenance = plan.maintenance();
-  settings.bandwidth_limit = plan.network().bytes_per_second() > 0;
+  settings.bandwidth_limit = plan.network().bytes_per_second() > 0 || plan.network().client_bytes_per_second() > 0;
   settings.founding_wait = at_least(plan.knobs().founding_wait_ns());
   settings.opening_wait = at_least(60 * kSecond);
   settings.zookeeper_opening_wait = at_least(ZkTimeoutMaxOf(plan));
@@ -113,12 +113,14 @@ ResourceSettings ResourceSettingsOf(const v1::Plan& plan) {
   for (const v1::Fault& fault : plan.fault()) {
     if (fault.kind() == v1::Fault::SLOW_CPU) slowed_for = std::max<Duration>(slowed_for, fault.for_ns());
   }
-  return {.replicas = plan.replicas(),
-          .volume_bytes = plan.disk().volume_bytes(),
-          .resident_bytes = knobs.resident_bytes() == 0 ? kResidentBytesByDefault : knobs.resident_bytes(),
-          .syncs_every_second = knobs.durability() == v1::Knobs::EVERY_SECOND,
-          .slowed_for = slowed_for,
-          .quorums = QuorumsOf(plan)};
+  return {
+      .replicas = plan.replicas(),
+      .volume_bytes = plan.disk().volume_bytes(),
+      .resident_bytes = knobs.resident_bytes() == 0 ? kResidentBytesByDefault / LimitsDivisorOf(plan) : knobs.resident_bytes(),
+      .syncs_every_second = knobs.durability() == v1::Knobs::EVERY_SECOND,
+      .slowed_for = slowed_for,
+      .quorums = QuorumsOf(plan),
+      .has_scaled_limits = LimitsDivisorOf(plan) > 1};
 }
 
 AddressSettings AddressSettingsOf(const v1::Plan& plan) {

@@ -66,6 +66,7 @@ void CheckerSuite::Attach(World& world, RecordState record) {
     addresses_ = std::make_unique<AddressChecker>(addresses, world, reporter_);
   }
   holders_ = std::make_unique<HolderChecker>(world, reporter_);
+  load_ = std::make_unique<LoadChecker>(world, reporter_);
   if (world.plan().maintenance()) trials_ = std::make_unique<Trials>(world, nodes_, reporter_);
   const bool has_foreign_cell = world.processes_with_strangers() > world.processes() && !world.has_copy();
   if (has_foreign_cell) {
@@ -139,6 +140,7 @@ void CheckerSuite::Stepped(Time at, ProcessId process, const Node& node, const I
   if (!reporter_->failed()) CheckCauses(process, step);
   if (addresses_ != nullptr) addresses_->AfterStep(process, step);
   holders_->AfterStep(process, step);
+  if (name.kind == ProcessName::kReplica) load_->AfterReplicaStep(process, step);
   if (trials_ != nullptr) trials_->Stepped(at, process, node, input, effects);
 }
 
@@ -272,9 +274,15 @@ void CheckerSuite::Garbled(Time at, ProcessId process) {
 
 // ---- faults
 
-void CheckerSuite::Struck(Time at, const Strike& /*strike*/) { holders_->DisturbAll(at); }
+void CheckerSuite::Struck(Time at, const Strike& /*strike*/) {
+  holders_->DisturbAll(at);
+  load_->Disturb();
+}
 
-void CheckerSuite::FaultEnded(Time at, const Strike& /*strike*/) { holders_->DisturbAll(at); }
+void CheckerSuite::FaultEnded(Time at, const Strike& /*strike*/) {
+  holders_->DisturbAll(at);
+  load_->Disturb();
+}
 
 void CheckerSuite::Lifted(Time at) { holders_->DisturbAll(at); }
 
@@ -283,6 +291,7 @@ void CheckerSuite::Lifted(Time at) { holders_->DisturbAll(at); }
 void CheckerSuite::DiskOperation(Time at, ProcessId process, const FileOp& op) {
   const ProcessName name = NameOf(process);
   if (name.kind == ProcessName::kReplica) checkers_.DiskOperation(at, name.replica(), op);
+  if (name.kind == ProcessName::kReplica) load_->DiskOperation(at, process, op);
   if (HasForeignCheckers(name)) foreign_->durability.Carried(name.replica(), op);
 }
 
@@ -323,6 +332,10 @@ void CheckerSuite::Restored(Time at, const cell::Cell& from) {
 void CheckerSuite::Sent(Time at, MessageId id, ProcessId from, ProcessId to, MessageKind kind, size_t /*frame_bytes*/) {
   disruptions_->Sent(at, id, from, to, kind);
   holders_->Sent(at, id, from, to, kind);
+}
+
+void CheckerSuite::Queued(Time at, ProcessId from, ProcessId to, const QueuedMessage& message) {
+  load_->Queued(at, from, to, message);
 }
 
 void CheckerSuite::MessageLeft(Time at, ProcessId process, const Claim& claim) {

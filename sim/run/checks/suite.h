@@ -10,11 +10,11 @@
 //   6. Together with 5, if the replica is ready: CellReplay. Before each entry it calls Checkers, CauseCheckers and ModelChecker.
 //      After each entry it calls Checkers, the programs' history, CauseCheckers and ModelChecker.
 //   7. AddressChecker, if the plan changes or hides addresses.
-//   8. HolderChecker.
+//   8. HolderChecker, then LoadChecker.
 //   9. Trials, if the plan has `maintenance`.
 //
-// After a step of a client the suite calls Checkers, then 4, 5 without ResourceChecker, 7 and 8. After a step of a replica of a
-// foreign cell it calls 4, then that cell's checkers of Raft. After a step of a copy of the cell it calls 4 and 7.
+// After a step of a client the suite calls Checkers, then 4, 5 without ResourceChecker, 7 and HolderChecker. After a step of a
+// replica of a foreign cell it calls 4, then that cell's checkers of Raft. After a step of a copy it calls 4 and 7.
 #ifndef BRAMAH_SIM_RUN_CHECKS_SUITE_H_
 #define BRAMAH_SIM_RUN_CHECKS_SUITE_H_
 
@@ -36,6 +36,7 @@
 #include "sim/run/checks/address_checker.h"
 #include "sim/run/checks/disruptions.h"
 #include "sim/run/checks/holder_checker.h"
+#include "sim/run/checks/load_checker.h"
 #include "sim/run/checks/operator_checkers.h"
 #include "sim/run/checks/original_checker.h"
 #include "sim/run/checks/settings.h"
@@ -91,6 +92,7 @@ class CheckerSuite final : public Observer {
   void Restored(Time at, const cell::Cell& from) override;
 
   void Sent(Time at, MessageId id, ProcessId from, ProcessId to, MessageKind kind, size_t /*frame_bytes*/) override;
+  void Queued(Time at, ProcessId from, ProcessId to, const QueuedMessage& message) override;
   void MessageLeft(Time at, ProcessId process, const Claim& claim) override;
   void Fared(Time at, MessageId id, MessageFate fate) override;
   void Delivered(Time at, ProcessId from, ProcessId to, const Message& message) override;
@@ -150,6 +152,7 @@ class CheckerSuite final : public Observer {
   OriginalChecker original_{reporter_};
   std::unique_ptr<AddressChecker> addresses_;  // Null unless the plan changes or hides addresses.
   std::unique_ptr<HolderChecker> holders_;
+  std::unique_ptr<LoadChecker> load_;
   std::unique_ptr<Trials> trials_;            // Null unless the plan has `maintenance`.
   std::unique_ptr<ReplicaCheckers> foreign_;  // The checkers of Raft for a foreign cell. Null for none, and for a copy.
 };

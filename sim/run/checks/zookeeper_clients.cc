@@ -17,7 +17,9 @@ ZkChecker::Context ZkContextOf(const v1::Plan& plan, const World& world) {
   // Removals may be applied between a refusal and its entry, so the plan's writes decide.
   uint64_t written = 0;
   for (const v1::Operation& operation : plan.operation()) written += operation.bytes();
-  const bool may_be_full = plan.disk().volume_bytes() > 0 && written > plan.disk().volume_bytes() / 6;
+  const uint64_t volume = plan.disk().volume_bytes();
+  const bool is_shared = std::ranges::count(plan.fault(), v1::Fault::NO_SPACE, &v1::Fault::kind) > 0;
+  const bool may_be_full = volume > 0 && (written > volume / 6 || is_shared);
   return {[&world] { return world.now(); },
           clock_of,
           plan.knobs().zk_superuser(),

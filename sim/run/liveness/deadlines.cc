@@ -52,12 +52,12 @@ Duration CarryingTime(const v1::Plan& plan, uint64_t bytes) {
   const auto cpu_rate = static_cast<uint64_t>(plan.cpu().byte_ns() == 0 ? 0 : kSecond / plan.cpu().byte_ns());
   const uint64_t segment = MakeServerConfig(plan, ReplicaId(1)).storage.segment_bytes;
   return time_at(4 * bytes, plan.network().bytes_per_second()) + time_at(at_master, plan.network().interface_bytes_per_second()) +
-         time_at(at_master, cpu_rate) + time_at(2 * (4 * bytes + 2 * segment), plan.disk().bytes_per_second());
+         time_at(4 * bytes * plan.clients(), plan.network().client_bytes_per_second()) + time_at(at_master, cpu_rate) +
+         time_at(2 * (4 * bytes + 2 * segment), plan.disk().bytes_per_second());
 }
 
 bool BytesTakeTime(const v1::Plan& plan) {
-  return plan.network().bytes_per_second() > 0 || plan.network().interface_bytes_per_second() > 0 ||
-         plan.disk().bytes_per_second() > 0 || plan.cpu().byte_ns() > 0;
+  return LimitsBandwidth(plan.network()) || plan.disk().bytes_per_second() > 0 || plan.cpu().byte_ns() > 0;
 }
 
 // A loop writes its contents again and again, so each of these entries may be one of its rounds.

@@ -133,8 +133,14 @@ void TryWrongStart(const ReplicaTrial& trial, Disk& disk) {
   replica::Server started(&trial.config);
   Effects out;
   started.Step(trial.now, Boot{&identity, /*seed=*/1, disk.List(), {}, /*machine=*/1}, out);
-  const Ticket reads = out.disk(out.ops().back()).ticket;
-  started.Step(trial.now, DiskDone{Lane::kBulk, reads, ReadTrialDisk(disk)}, out);
+  while (out.ops().back().op == Effects::Op::kDisk) {
+    const Effects::DiskOp batch = out.disk(out.ops().back());
+    if (out.file_ops(batch).front().kind != FileOp::kRead) break;
+    std::vector<Blob> reads;
+    for (const FileOp& op : out.file_ops(batch)) disk.Apply(op, &reads);
+    started.Step(trial.now, DiskDone{Lane::kBulk, batch.ticket, reads}, out);
+    if (started.view().halted) break;
+  }
   const bool foreign = flaw == Flaw::kOtherCell || flaw == Flaw::kOtherMember;
   trial.Expect("cause.halt", started.view().halted,
                foreign ? "would start on a foreign directory" : "would start despite a mark of lost data");

@@ -42,18 +42,19 @@ void SilenceChecker::FollowClient(const ProcessStep& step) {
   const auto* const up = std::get_if<ConnUp>(&step.input);
   if (up != nullptr && up->conn == session_conn_) handshake_time_ = step.local - dialled_at_;
   for (const Effects::Ref ref : step.effects.ops()) {
+    if (ref.op == Effects::Op::kClose && step.effects.close(ref).why == CloseReason::kStalled) has_stalled_ = true;
     // Only the session's connections are numbered.
     if (ref.op != Effects::Op::kConnect || step.effects.connect(ref).hello.connection_number() == 0) continue;
     session_conn_ = step.effects.connect(ref).conn;
     dialled_at_ = step.local;
-    sending_time_ = 0;
   }
+  if (const auto* const kept = step.Received<v1::KeepAliveReply>()) longest_lease_ = std::max(longest_lease_, kept->lease_ns());
+  if (const auto* const made = step.Received<v1::CreateSessionReply>())
+    longest_lease_ = std::max(longest_lease_, made->lease_ns());
   step.ForEachSent<v1::Request>([&](ConnId conn, const v1::Request& request) {
     if (conn != session_conn_ || request.stale()) return;
-    const auto blocks = static_cast<int64_t>(request.ByteSizeLong() / kSendBlockBytes);
-    sending_time_ = std::max(sending_time_, blocks * kSendBlockTime);
-    // A client waits for the stall time after it has sent its largest request, and for three round trips in any case.
-    AwaitMessage(step, conn, std::max(settings_->stall + sending_time_, 3 * handshake_time_));
+    const Duration transfer = has_stalled_ ? std::max(longest_lease_ / 4, 2 * settings_->stall) : 0;
+    AwaitMessage(step, conn, std::max(settings_->stall + transfer, 3 * handshake_time_));
   });
   if (step.Has(CoreEvent::kSessionEnded)) silences_.erase(session_conn_);
 }

@@ -9,6 +9,7 @@
 //
 // The checker looks for an overlong silence only when a timer fires. A silence of a client or a proxy is not judged, and begins
 // anew, if the process was paused or a timer was late. A stale read begins no silence, and the end of the session ends one.
+// A client that has left a silent connection before may also wait until a slow link has carried a long message [D-129].
 #ifndef BRAMAH_SIM_CHECK_CAUSES_DEADLINES_SILENCE_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_DEADLINES_SILENCE_CHECKER_H_
 
@@ -33,9 +34,6 @@ class SilenceChecker {
 
  private:
   static constexpr Duration kZooKeeperHandshakeMax = 10 * kSecond;
-  // A client assumes that it sends at least 64 KiB/s, and counts only whole blocks of this size.
-  static constexpr size_t kSendBlockBytes = size_t{16} << 10;
-  static constexpr Duration kSendBlockTime = kSecond / 4;
 
   // A period in which the process has waited for a connection and nothing has arrived on it.
   struct Silence {
@@ -67,7 +65,8 @@ class SilenceChecker {
   ConnId session_conn_;
   Time dialled_at_ = 0;
   Duration handshake_time_ = 0;  // The time from the dial to the server's handshake, which stands for a round trip.
-  Duration sending_time_ = 0;    // The time that the largest request on the connection may take to send.
+  Duration longest_lease_ = 0;   // That the client has been given.
+  bool has_stalled_ = false;     // The client has closed a connection for its silence, so it knows that its link may be slow.
 
   // The connections of a proxy.
   ConnId uplink_;                      // The connection to the master. None until the proxy sends a Renewal on it.

@@ -21,10 +21,10 @@ class SilenceCheckerTest : public ScriptedSteps {
     return Reported();
   }
 
-  // At time 0 the client dials the connection 1, and writes a file of this size on it.
-  void SendWrite(size_t bytes = 1) {
+  // At time 0 the client dials the connection 1, and writes a file on it.
+  void SendWrite() {
     out().Connect(ConnId(1), "r1").set_connection_number(1);
-    *out().Send<v1::Request>(ConnId(1)).mutable_command() = cell::Set(session_, 1, 1, std::string(bytes, 'a'));
+    *out().Send<v1::Request>(ConnId(1)).mutable_command() = cell::Set(session_, 1, 1, "a");
     EXPECT_EQ(ClientSteps(0), "");
   }
 
@@ -62,10 +62,11 @@ TEST_F(SilenceCheckerTest, AnyMessageEndsTheSilence) {
   EXPECT_EQ(ClientSteps(10 * kSecond), "");
 }
 
-TEST_F(SilenceCheckerTest, ALargeRequestGetsTheTimeToBeSent) {
-  SendWrite(/*bytes=*/size_t{128} << 10);
-  EXPECT_EQ(ClientSteps(4 * kSecond), "");
-  EXPECT_EQ(ClientSteps(5 * kSecond), "cause.timeout");
+TEST_F(SilenceCheckerTest, AClientThatHasLeftASilentConnectionMayAllowForASlowLink) {
+  out().Close(ConnId(3), CloseReason::kStalled);
+  SendWrite();
+  EXPECT_EQ(ClientSteps(6 * kSecond), "");
+  EXPECT_EQ(ClientSteps(7 * kSecond), "cause.timeout");
 }
 
 TEST_F(SilenceCheckerTest, APauseOrALateTimerBeginsTheSilenceAnew) {

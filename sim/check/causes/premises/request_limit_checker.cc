@@ -78,25 +78,22 @@ v1::Command RequestLimitChecker::LoggedCommand(const raft::Log& log, LogIndex in
   return command;
 }
 
-RequestLimitChecker::WritesInFlight RequestLimitChecker::CountEarlierWrites(const replica::ServerView& view, uint64_t session) {
-  WritesInFlight writes;
+uint64_t RequestLimitChecker::CountEarlierWrites(const replica::ServerView& view) {
+  uint64_t writes = 0;
   for (LogIndex index = view.applied.Next(); index < view.log->last(); index = index.Next()) {
     const v1::Command command = LoggedCommand(*view.log, index);
     const bool of_native_client = command.seq() != 0 && command.kind() != v1::ZOOKEEPER;
-    if (!of_native_client) continue;
-    ++writes.total;
-    if (command.session() == session) ++writes.of_session;
+    if (of_native_client) ++writes;
   }
   return writes;
 }
 
 // The entries before the one that the step has appended show what was in flight when the master admitted the command.
-void RequestLimitChecker::CheckShare(const ProcessStep& step, const v1::Command& command) const {
+void RequestLimitChecker::CheckPlace(const ProcessStep& step, const v1::Command& command) const {
   const replica::ServerView& view = *step.server;
   const LogIndex last = view.log->last();
   const bool appended_one_entry = view.changed_from == last;
   if (!appended_one_entry) return;
-  // No session can have more than is left for the others before half of the places are in use.
   const uint64_t places = settings_->requests_inflight_max;
   const uint64_t unapplied = last.value() - view.applied.value();
   if (2 * unapplied < places) return;
@@ -108,15 +105,9 @@ void RequestLimitChecker::CheckShare(const ProcessStep& step, const v1::Command&
   const bool is_this_write = appended.session() == command.session() && appended.seq() == command.seq();
   if (!is_this_write || GivesSomethingUp(command.kind())) return;
 
-  const WritesInFlight writes = CountEarlierWrites(view, command.session());
-  const uint64_t places_left = places - std::min(places, writes.total);
-  // So that no write starves, each session has one place in any case, and its oldest command has two more than are left.
-  const bool is_oldest = command.seq() == command.first_outstanding();
-  const uint64_t share = is_oldest ? places_left + 2 : std::max<uint64_t>(places_left, 1);
+  const uint64_t writes = CountEarlierWrites(view);
   step.Judged("cause.limit");
-  if (writes.of_session < share) return;
-  step.Report("cause.limit", absl::StrCat("admits a write of a session that has ", writes.of_session, " in flight, although ",
-                                          places_left, " places are left"));
+  if (writes >= places) step.Report("cause.limit", absl::StrCat("proposes a write although ", writes, " are in flight"));
 }
 
 void RequestLimitChecker::CheckRequest(const ProcessStep& step, ConnId stream, const v1::Command& command) {
@@ -127,7 +118,7 @@ void RequestLimitChecker::CheckRequest(const ProcessStep& step, ConnId stream, c
   const auto principal = principals_.find(stream);
   if (principal == principals_.end() || !principals_.contains(ConnOf(step.input))) return;
   CheckRate(step, command, accounts_[principal->second]);
-  if (!requests_waited_ && Is(command.kind(), Fact::kReplicated)) CheckShare(step, command);
+  if (!requests_waited_ && Is(command.kind(), Fact::kReplicated)) CheckPlace(step, command);
 }
 
 void RequestLimitChecker::FollowInput(const ProcessStep& step, ConnId stream) {

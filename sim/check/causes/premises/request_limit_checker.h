@@ -1,7 +1,7 @@
 // RequestLimitChecker checks cause.limit for the requests of native clients.
 // - A replica delays exactly the requests that exceed their principal's rate, and for a second at most [C-76]. A request that
 //   gives something up, such as CLOSE or RELEASE, is never delayed. The checker models core/admission/pace.h for that.
-// - A master gives no session more writes in flight than are left for all others [D-65].
+// - A master has no more writes in its log and unapplied than the limit, apart from those that give something up [D-65].
 //
 // The shortest run that breaks the promise: the rate is two requests a second, a client sends three at once, and the replica
 // delays none of them.
@@ -11,8 +11,8 @@
 // - if a replica that was told that its directory is stale ignores the request;
 // - if the request is delayed and the replica has had ZooKeeper clients, which share the principals' rates;
 // - if the request is not delayed, and the verdict depends on what the requests that waited earlier have cost.
-// The share of a write is not judged if the master may have admitted it in an earlier step. The checker skips these cases without
-// counting them: a request on an unknown connection, a step that sends a Farewell, and the share of a write that gives something
+// The place of a write is not judged if the master may have admitted it in an earlier step. The checker skips these cases without
+// counting them: a request on an unknown connection, a step that sends a Farewell, and the place of a write that gives something
 // up, that arrives while requests wait, or that finds fewer than half of the places in use.
 #ifndef BRAMAH_SIM_CHECK_CAUSES_PREMISES_REQUEST_LIMIT_CHECKER_H_
 #define BRAMAH_SIM_CHECK_CAUSES_PREMISES_REQUEST_LIMIT_CHECKER_H_
@@ -52,12 +52,6 @@ class RequestLimitChecker {
     Time paid_until_max = 0;  // Counts all requests and replies.
   };
 
-  // The clients' writes that are in the log and not applied yet, without the log's last entry.
-  struct WritesInFlight {
-    uint64_t total = 0;
-    uint64_t of_session = 0;
-  };
-
   // Advances `paid_until` by the cost of `units`.
   void Charge(const ProcessStep& step, size_t units, Time& paid_until) const;
   // Charges the principal for `sent` if that is or carries a large reply.
@@ -70,11 +64,12 @@ class RequestLimitChecker {
   void CheckRequest(const ProcessStep& step, ConnId stream, const v1::Command& command);
   // Charges `account` for the request, and checks that the step delays it exactly if it exceeds the rate.
   void CheckRate(const ProcessStep& step, const v1::Command& command, Account& account) const;
-  // Checks that the session had room for `command`, if the step has appended it to the log.
-  void CheckShare(const ProcessStep& step, const v1::Command& command) const;
+  // Checks that there was a place for `command`, if the step has appended it to the log.
+  void CheckPlace(const ProcessStep& step, const v1::Command& command) const;
   // Returns the command in the log at `index`, or an empty one if the entry holds none.
   static v1::Command LoggedCommand(const raft::Log& log, LogIndex index);
-  static WritesInFlight CountEarlierWrites(const replica::ServerView& view, uint64_t session);
+  // Counts the clients' writes that are in the log and not applied yet, without the log's last entry.
+  static uint64_t CountEarlierWrites(const replica::ServerView& view);
 
   const CauseSettings* settings_;
   std::map<ConnId, std::string> principals_;  // The principal of each open connection or channel, by its StreamOf.

@@ -73,12 +73,11 @@ TEST_F(RequestLimitCheckerTest, AStaleReplicaMayIgnoreRequestsButNotAnswerThemBe
 
 TEST_F(RequestLimitCheckerTest, ARequestWithinTheRateIsNotDelayed) { EXPECT_EQ(Arrives(read_, kMillisecond), "cause.limit"); }
 
-TEST_F(RequestLimitCheckerTest, NoSessionHasMoreWritesInFlightThanAreLeftForOthers) {
-  settings_.requests_inflight_max = 4;
+TEST_F(RequestLimitCheckerTest, AMasterProposesNoMoreWritesThanItHasPlacesFor) {
+  settings_.requests_inflight_max = 2;
   EXPECT_EQ(Proposes(session_, 1), "");
   EXPECT_EQ(Proposes(session_, 2), "");
-  EXPECT_EQ(Proposes(session_, 3), "cause.limit");
-  EXPECT_EQ(Proposes(session_ + 1, 2), "");
+  EXPECT_EQ(Proposes(session_ + 1, 1), "cause.limit");
 }
 
 }  // namespace

@@ -47,14 +47,14 @@ class StepScript {
     Reporter reporter;
     checker.AfterStep({{&reporter, ProcessName(), 0}, now, doubted_, sender_, input_, effects_}, view...);
     effects_.Clear();
-    input_ = Writable();
+    input_ = DiskRoom();
     const Violation first = reporter.first().value_or(Violation());
     return reporter.failed() ? first.checker + ":" + first.message.substr(first.message.find(' ')) : "";
   }
 
  private:
   MessageSlots slots_;
-  Input input_ = Writable();
+  Input input_ = DiskRoom();
   Effects effects_;
   ReplicaId sender_;
   bool doubted_ = false;

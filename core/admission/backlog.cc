@@ -1,8 +1,8 @@
-#include "core/proxy/backlog.h"
+#include "core/admission/backlog.h"
 
 #include "core/base/check.h"
 
-namespace bramah::proxy {
+namespace bramah::admission {
 namespace {
 
 // With what the objects take.
@@ -29,14 +29,22 @@ std::pair<ConnId, v1::Request> Backlog::Pop() {
   auto next = queues_.upper_bound(served_);
   if (next == queues_.end()) next = queues_.begin();
   served_ = next->first;
-  Queue& queue = next->second;
+  return {served_, PopOf(served_)};
+}
+
+v1::Request Backlog::PopOf(ConnId client) {
+  Queue& queue = queues_.at(client);
   BRAMAH_CHECK(!queue.requests.empty() && bytes_ >= queue.bytes);
   v1::Request request = std::move(queue.requests.extract(queue.arrivals.front()).mapped());
   queue.arrivals.pop_front();
   queue.bytes -= QueuedBytesOf(request);
   bytes_ -= QueuedBytesOf(request);
-  if (queue.requests.empty()) queues_.erase(next);
-  return {served_, std::move(request)};
+  if (queue.requests.empty()) queues_.erase(client);
+  return request;
+}
+
+void Backlog::List(ConnId client, v1::Ping& list) const {
+  if (Has(client)) list.mutable_waiting()->Add(queues_.at(client).arrivals.begin(), queues_.at(client).arrivals.end());
 }
 
 void Backlog::Drop(ConnId client) {
@@ -44,4 +52,4 @@ void Backlog::Drop(ConnId client) {
   if (!queue.empty()) bytes_ -= queue.mapped().bytes;
 }
 
-}  // namespace bramah::proxy
+}  // namespace bramah::admission

@@ -1,10 +1,10 @@
-#include "core/proxy/backlog.h"
+#include "core/admission/backlog.h"
 
 #include <vector>
 
 #include "gtest/gtest.h"
 
-namespace bramah::proxy {
+namespace bramah::admission {
 namespace {
 
 TEST(BacklogTest, CopiesOfARelayedRequestDoNotOvertakeOneThatWaits) {
@@ -22,4 +22,4 @@ TEST(BacklogTest, CopiesOfARelayedRequestDoNotOvertakeOneThatWaits) {
 }
 
 }  // namespace
-}  // namespace bramah::proxy
+}  // namespace bramah::admission

@@ -1,6 +1,6 @@
-// Backlog: the requests that wait for room on the uplink. Clients take turns, so that a heavy one delays the others little.
-#ifndef BRAMAH_CORE_PROXY_BACKLOG_H_
-#define BRAMAH_CORE_PROXY_BACKLOG_H_
+// Backlog: requests that wait for room on a connection. Clients take turns, so that a heavy one delays the others little.
+#ifndef BRAMAH_CORE_ADMISSION_BACKLOG_H_
+#define BRAMAH_CORE_ADMISSION_BACKLOG_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -11,7 +11,7 @@
 #include "core/base/ids.h"
 #include "core/wire/wire.pb.h"
 
-namespace bramah::proxy {
+namespace bramah::admission {
 
 class Backlog {
  public:
@@ -20,12 +20,17 @@ class Backlog {
   static constexpr size_t kTotalBytesMax = 256 << 20;
 
   bool empty() const { return queues_.empty(); }
+  bool Has(ConnId client) const { return queues_.contains(client); }
 
   // Replaces an earlier copy, so that repeats do not lengthen the queue. Beyond the bounds it is dropped; its client repeats it.
   void Push(ConnId client, const v1::Request& request);
   // The request that has waited longest, of the client whose turn it is. REQUIRES: !empty().
   std::pair<ConnId, v1::Request> Pop();
+  // The same of one client. REQUIRES: Has(client).
+  v1::Request PopOf(ConnId client);
   void Drop(ConnId client);
+  // Adds the ids of the client's requests.
+  void List(ConnId client, v1::Ping& list) const;
 
  private:
   struct Queue {
@@ -39,6 +44,6 @@ class Backlog {
   size_t bytes_ = 0;
 };
 
-}  // namespace bramah::proxy
+}  // namespace bramah::admission
 
-#endif  // BRAMAH_CORE_PROXY_BACKLOG_H_
+#endif  // BRAMAH_CORE_ADMISSION_BACKLOG_H_
