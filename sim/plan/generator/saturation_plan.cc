@@ -88,7 +88,8 @@ void SaturateVolume(Dice& dice, v1::Plan& plan) {
     AddClosedLoop(v1::Operation::BATCH, "small", 256, 64, plan).set_since_ns(dice.In(2 * kSecond, 4 * kSecond));
   }
   for (Time at = 2 * kSecond; at < plan.duration_ns(); at += 2 * kSecond) {
-    AddTimedFault(plan, v1::Fault::CRASH_PROCESS, dice.Hit(300'000) ? "r*" : kFollower, at + dice.In(0, kSecond), kSecond / 10);
+    const Time crashes_at = at + dice.In(0, kSecond);
+    AddTimedFault(plan, v1::Fault::CRASH_PROCESS, dice.Hit(300'000) ? "r*" : kFollower, crashes_at, kSecond / 10);
   }
 }
 
