@@ -122,6 +122,11 @@ std::string CheckProperty(const FaultPlan& plan, const Property& property);
 // Likewise, and adds the run to `injected`.
 std::string CheckProperty(const FaultPlan& plan, const Property& property, Injected& injected);
 
+// Does what `bramah sim replay PATH OPTIONS` does, with `property` and the service of `plan`, and returns its exit code.
+// `options` are separated by spaces. `test` is the GoogleTest of this program that calls this function.
+int ReplayProperty(const FaultPlan& plan, const Property& property, const std::string& path, const std::string& options,
+                   const std::string& test);
+
 // Shrinks a failing plan, and writes it to `stem`.plan and its page to `stem`.html. Returns a short report with the failure, the
 // availability and caveats of its run, the files and how to repeat the failure. The plan is first saved as it is, and progress
 // goes to standard error. Unless this process has several threads, shrinking runs plans in child processes: it then survives a

@@ -71,24 +71,29 @@ inline uint64_t PropertySeed() {
   return seed;
 }
 
+// Returns "SUITE.TEST" of the running test, or `otherwise`.
+inline std::string NameOfTest(const char* otherwise) {
+  const testing::TestInfo* const test = testing::UnitTest::GetInstance()->current_test_info();
+  return test == nullptr ? otherwise : std::string(test->test_suite_name()) + "." + test->name();
+}
+
 // As ShrinkAndSave, with file names that no earlier failure of this process has.
 inline std::string SaveFailureOfTest(const FaultPlan& plan, const Property& property) {
-  const testing::TestInfo* const test = testing::UnitTest::GetInstance()->current_test_info();
-  const std::string name = test == nullptr ? "property" : std::string(test->test_suite_name()) + "." + test->name();
-  std::string stem = name;
+  std::string stem = NameOfTest("property");
   std::replace(stem.begin(), stem.end(), '/', '_');
   static std::map<std::string, int> failures;
   if (const int number = ++failures[stem]; number > 1) stem += "." + std::to_string(number);
   if (const char* const folder = std::getenv("TEST_UNDECLARED_OUTPUTS_DIR")) stem = folder + ("/" + stem);
-  return ShrinkAndSave(plan, property, stem, test == nullptr ? "*" : name);
+  return ShrinkAndSave(plan, property, stem, NameOfTest("*"));
 }
 
 }  // namespace internal
 
 // Checks `property` on `count` plans. Its function may also fail by RC_ASSERT, EXPECT_* or an exception. Every run of the test
-// uses the same plans; set $BRAMAH_PROPERTY_SEED to get others, or $BRAMAH_PROPERTY_PLAN to check only the plan in that file. A
-// failure is saved as SUITE.TEST.plan and .html, in $TEST_UNDECLARED_OUTPUTS_DIR or else the working directory. A success
-// prints to standard error what was injected.
+// uses the same plans; set $BRAMAH_PROPERTY_SEED to get others, or $BRAMAH_PROPERTY_PLAN to check only the plan in that file.
+// Beside the latter, $BRAMAH_PROPERTY_REPLAY holds options of `bramah sim replay` for that plan. A failure is saved as
+// SUITE.TEST.plan and .html, in $TEST_UNDECLARED_OUTPUTS_DIR or else the working directory. A success prints to standard error
+// what was injected.
 inline testing::AssertionResult ForAll(const rc::Gen<FaultPlan>& plans, const Property& property, int count = 100) {
   Property guarded = property;
   if (property.check) guarded.check = [&](const RunHistory& run) { return internal::FailureOfCheck(property.check, run); };
@@ -96,7 +101,12 @@ inline testing::AssertionResult ForAll(const rc::Gen<FaultPlan>& plans, const Pr
   rc::Random random(seed);
   if (const char* const file = std::getenv("BRAMAH_PROPERTY_PLAN"); file != nullptr && *file != 0) {
     std::fprintf(stderr, "checking only %s, because BRAMAH_PROPERTY_PLAN is set\n", file);
-    const std::string failure = CheckProperty(plans(random, rc::kNominalSize).value().WithFile(file), guarded);
+    const FaultPlan plan = plans(random, rc::kNominalSize).value().WithFile(file);
+    if (const char* const options = std::getenv("BRAMAH_PROPERTY_REPLAY")) {
+      const int code = ReplayProperty(plan, guarded, file, options, internal::NameOfTest("*"));
+      return testing::AssertionResult(code == 0) << "the replay of " << file << " ends with exit code " << code;
+    }
+    const std::string failure = CheckProperty(plan, guarded);
     return testing::AssertionResult(failure.empty()) << file << ": " << failure;
   }
   if (count < 1) std::fprintf(stderr, "warning: ForAll checks no plan; pass a count of at least 1\n");

@@ -38,7 +38,8 @@ done
 
 echo "== a simulated service"
 g++ -std=c++20 "$source/examples/fenced_document/simulation.cc" $(pkg-config --cflags --libs bramah-simulation) -o simulation
-./simulation run --seeds 0..5
+./simulation run --seeds 0..40 > swept || true
+grep -m 1 "wrote after another had the lock" swept
 
 echo "== a property"
 g++ -std=c++20 "$source/examples/properties/first_property.cc" $(pkg-config --cflags --libs bramah-simulation gtest_main) \

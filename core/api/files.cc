@@ -31,6 +31,8 @@ std::string FileName(FileId id) {
       return absl::StrCat("unsynced-", number);
     case FileKind::kMark:
       return id.seq < std::size(kMarkNames) ? std::string(kMarkNames[id.seq]) : std::string();
+    case FileKind::kNamed:
+      break;
   }
   return {};
 }

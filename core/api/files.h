@@ -23,6 +23,7 @@ enum class FileKind : uint8_t {
   kSnapshotTmp,  // "snapshot-<seq>.tmp"
   kUnsynced,     // "unsynced-<seq>", empty: the log may lack what was confirmed, unless the machine runs since start `seq` of it
   kMark,         // "stale", "removed", "claimed", empty: seq is a Mark
+  kNamed,        // a file of a user's service, which no replica has; seq is a hash of its name
 };
 
 // What a replica has learned about its own directory, and keeps across restarts [D-77, D-78].
@@ -39,6 +40,7 @@ struct FileId {
 };
 
 // The one mapping between ids and names inside a data directory. ParseFileName refuses every name FileName cannot produce.
+// The name of a kNamed file is not known here.
 std::string FileName(FileId id);
 std::optional<FileId> ParseFileName(std::string_view name);
 
@@ -58,6 +60,7 @@ struct FileOp {
     kSyncDir,   // all creations, renames and removals so far are durable when it completes
     kUnlink,    // removing a missing file is no error
     kRead,      // `length` bytes at `offset`; fewer at the end of the file, or if nothing follows but what a kZeroFill left
+    kTruncate,  // `file` gets the size `length`; only a user's service does this
   };
   Kind kind = kWrite;
   FileId file = {};

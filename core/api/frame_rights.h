@@ -13,7 +13,7 @@ enum class FrameRight : uint8_t {
   kClient,
   kOperator,  // a client whose principal is an operator [D-75]
   kReplica,
-  kNobody,  // only replicas send it, and only to clients
+  kNobody,  // it is meant for a client or for a process of a service
 };
 
 // The switch has no default, so the compiler names a kind without a right.
@@ -41,6 +41,7 @@ constexpr FrameRight RightOf(MessageKind kind) {
     case MessageKind::kCreateSessionReply:
     case MessageKind::kKeepAliveReply:
     case MessageKind::kReply:
+    case MessageKind::kServiceMessage:
     case MessageKind::kStatusReply: break;
   }
   return FrameRight::kNobody;

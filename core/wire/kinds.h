@@ -33,6 +33,7 @@ namespace bramah {
   X(Reply, 25)               \
   X(ZkSegment, 26)           \
   X(Relay, 27)               \
+  X(ServiceMessage, 28)      \
   X(StatusRequest, 30)       \
   X(StatusReply, 31)
 

@@ -1,4 +1,4 @@
-// A document that processes write in turn, under a lock, and a real mistake: see docs/properties.md.
+// A document that processes write in turn, under a lock, and a real mistake: see docs/services.md.
 #include <memory>
 #include <optional>
 #include <string>

@@ -9,7 +9,7 @@ add_library(service STATIC cell_map.cc home.cc master.cc placement.cc process.cc
             view_server.cc ${messages})
 target_include_directories(service PUBLIC ${CMAKE_CURRENT_BINARY_DIR})
 target_link_libraries(service bramah::client)
-add_executable(gikv cluster.cc machine.cc main.cc progress.cc prompt.cc)
+add_executable(gikv cluster.cc main.cc programs.cc progress.cc prompt.cc)
 target_link_libraries(gikv service edit)
 add_executable(simulation simulation.cc)
 target_link_libraries(simulation service bramah::simulation)

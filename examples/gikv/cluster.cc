@@ -9,7 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "bramah/recipes.h"
 #include "cell_map.h"
-#include "machine.h"
+#include "programs.h"
 #include "progress.h"
 #include "ring.h"
 

@@ -8,18 +8,15 @@ namespace gikv {
 namespace {
 
 // Time stands still, and no message arrives.
-class SilentHost : public Host {
+class SilentHost : public bramah::SimulatedHost {
  public:
-  std::string address() const override { return "1"; }
-  int pid() const override { return 1; }
+  int number() const override { return 1; }
   absl::Duration Now() const override { return absl::ZeroDuration(); }
   uint64_t Random() override { return 0; }
   void After(absl::Duration, std::function<void()>) override {}
-  void Send(const std::string&, std::string) override {}
-  void Post(std::function<void()> work) override { work(); }
-  void Tell(const std::string&) override {}
-  void KeepRunning(int) override {}
-  void Exit() override {}
+  void Send(int, std::string) override {}
+  void Tell(std::string) override {}
+  void Broken(std::string how) override { ADD_FAILURE() << how; }
 };
 
 class IdleProcess : public Process {

@@ -1,31 +1,41 @@
 // gikv: a prompt, and the processes that it starts.
 #include <editline/readline.h>
+#include <poll.h>
+#include <sys/eventfd.h>
 #include <unistd.h>
 
+#include <array>
+#include <cerrno>
 #include <climits>
 #include <clocale>
 #include <cstdlib>
 #include <iostream>
+#include <memory>
 #include <optional>
 #include <string>
 
 #include "CLI/App.hpp"
 #include "CLI/Config.hpp"
 #include "CLI/Formatter.hpp"
-#include "machine.h"
 #include "master.h"
+#include "programs.h"
 #include "prompt.h"
 #include "store.h"
 #include "view_server.h"
 
 namespace {
 
+// Returns when the process has nothing more to do, or when standard input ends: whoever had its other end is gone.
 template <class Role, class... Arguments>
 void Run(const Arguments&... arguments) {
-  gikv::Machine machine;
-  machine.EndWith(STDIN_FILENO);
-  Role role(machine, arguments...);
-  machine.Run(role);
+  const int exited = eventfd(0, EFD_CLOEXEC);
+  const auto make = [&](bramah::SimulatedHost& host, const gikv::Launcher& launcher) {
+    return std::make_unique<Role>(host, launcher, arguments...);
+  };
+  const bramah::RunningProcess running = gikv::RunHere(make, [exited] { eventfd_write(exited, 1); });
+  std::array<pollfd, 2> ends = {{{STDIN_FILENO, POLLIN, 0}, {exited, POLLIN, 0}}};
+  while (poll(ends.data(), ends.size(), -1) < 0 && errno == EINTR) {
+  }
 }
 
 // Nothing: the input has ended. What comes from a file or a pipe is taken byte for byte.

@@ -17,7 +17,7 @@ namespace gikv {
 
 class Master : public Process {
  public:
-  explicit Master(Host& host) : Process(host) {}
+  using Process::Process;
   const CellMap& map() const { return map_; }
 
  protected:

@@ -1,5 +1,6 @@
 #include "process.h"
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "bramah/recipes.h"
 
@@ -11,9 +12,7 @@ constexpr absl::Duration kTick = absl::Milliseconds(200);
 }  // namespace
 
 void Process::Start() {
-  const auto here = [host = &host_](std::function<void()> work) { host->Post(std::move(work)); };
-  absl::StatusOr<bramah::SessionKeeper> keeper =
-      bramah::SessionKeeper::Start({.cache = true, .lease = host_.lease(), .executor = here});
+  absl::StatusOr<bramah::SessionKeeper> keeper = bramah::SessionKeeper::Start({.cache = true, .lease = launcher_.lease});
   if (!keeper.ok()) return After(absl::Seconds(1), [this] { Start(); });
   keeper_ = *std::move(keeper);
   sessions_followed_ = keeper_->FollowSession([this](const std::shared_ptr<bramah::Session>& session) {
@@ -34,7 +33,7 @@ void Process::Renew() {
 void Process::TakeName() {
   Then(session_->AddAsync(kRoot + "/Count/Processes", 1), [this](const absl::StatusOr<int64_t>& number) {
     if (number.ok()) {
-      name_ = absl::StrCat(host_.address(), "#", *number);
+      name_ = absl::StrCat(host_.number(), "#", *number);
       Named();
       return Opened();
     }
@@ -46,7 +45,7 @@ void Process::TakeName() {
   });
 }
 
-std::string Process::Card() const { return absl::StrCat(name_, " ", host_.pid()); }
+std::string Process::Card() const { return absl::StrCat(name_, " ", launcher_.pid); }
 
 void Process::Tick() {
   if (connected()) Look();
@@ -78,9 +77,13 @@ void Process::Answer(const Message& question, Message answer) {
   Send(answer);
 }
 
-void Process::Send(const Message& message) { host_.Send(message.to().substr(0, message.to().find('#')), message.SerializeAsString()); }
+void Process::Send(const Message& message) {
+  const std::string address = message.to().substr(0, message.to().find('#'));
+  int number = 0;
+  if (absl::SimpleAtoi(address, &number)) host_.Send(number, message.SerializeAsString());
+}
 
-void Process::Hear(const std::string& bytes) {
+void Process::Heard(int /*from*/, const std::string& bytes) {
   Message message;
   if (!message.ParseFromString(bytes) || message.to() != name_ || name_.empty()) return;
   if (message.kind() != Message::ANSWER) return Asked(message);

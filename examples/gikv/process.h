@@ -11,26 +11,25 @@
 #include <string>
 #include <utility>
 
+#include "bramah/process.h"
 #include "bramah/session_keeper.h"
 #include "gikv.pb.h"
-#include "host.h"
+#include "launcher.h"
 
 namespace gikv {
 
 inline const std::string kRoot = "/ls/local/GIKV";
 
-class Process {
+class Process : public bramah::SimulatedProcess {
  public:
-  explicit Process(Host& host) : host_(host) {}
+  explicit Process(bramah::SimulatedHost& host, Launcher launcher = {}) : host_(host), launcher_(std::move(launcher)) {}
   Process(const Process&) = delete;
-  virtual ~Process() = default;
 
   void Start();
-  // Bytes have come from another process.
-  void Hear(const std::string& bytes);
+  void Heard(int from, const std::string& bytes) override;
 
-  // "address#number". The number comes from the cell: who starts again at the same address is somebody else, and knows nothing.
-  // Empty before the first session.
+  // "address#number". The address is its host's number. The other number comes from the cell: who starts again at the same
+  // address is somebody else, and knows nothing. Empty before the first session.
   const std::string& name() const { return name_; }
   // What it writes into its files in the cell: "address#number pid".
   std::string Card() const;
@@ -39,7 +38,8 @@ class Process {
   bramah::Session& session() { return *session_; }
   // For what goes on in every session. Its callbacks run on this process's thread.
   bramah::SessionKeeper& keeper() { return *keeper_; }
-  Host& host() { return host_; }
+  bramah::SimulatedHost& host() { return host_; }
+  const Launcher& launcher() const { return launcher_; }
 
   using Answered = std::function<void(const Message&)>;
   // Asks whom `to` names, from time to time, until there is an answer; `to` may be empty while nobody is known. Returns the
@@ -67,6 +67,7 @@ class Process {
   virtual void Named() {}
   // There is a new session: what came of the former one is lost, and its answers are not heard any more.
   virtual void Opened() {}
+  using SimulatedProcess::Asked;
   virtual void Asked(const Message& question) = 0;
   // Five times a second.
   virtual void Look() {}
@@ -83,7 +84,8 @@ class Process {
   void Tick();
   void Repeat(Question& question);
 
-  Host& host_;
+  bramah::SimulatedHost& host_;
+  Launcher launcher_;
   std::string name_;
   std::optional<bramah::SessionKeeper> keeper_;
   std::optional<bramah::Subscription> sessions_followed_;

@@ -19,7 +19,7 @@ case $other in
   'GIKV is already running'*) hear '^2 workers serve after' ;;
   *) echo "the other prompt says: $other"; exit 1 ;;
 esac
-say ls '^master +127' '^slave' '^slave' '^worker 1 +primary .*, 2 backups' '^worker 2 +primary .*, 2 backups'
+say ls '^master +[0-9]+#[0-9]+' '^slave' '^slave' '^worker 1 +primary .*, 2 backups' '^worker 2 +primary .*, 2 backups'
 
 echo "== bad input"
 say fly "^there is no command 'fly'; help shows them all"

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/time/clock.h"
 #include "progress.h"
 
 namespace gikv {
@@ -66,12 +67,12 @@ const std::vector<Prompt::Command>& Prompt::Commands() {
   return commands;
 }
 
-Prompt::Prompt() : thread_([this] { machine_.Run(user_); }) {}
-
-Prompt::~Prompt() {
-  machine_.Stop();
-  thread_.join();
-}
+Prompt::Prompt()
+    : running_(RunHere([this](bramah::SimulatedHost& host, const Launcher& launcher) {
+        auto user = std::make_unique<User>(host, launcher);
+        user_ = user.get();
+        return user;
+      })) {}
 
 bool Prompt::Do(const std::string& line) {
   const Words words = WordsOf(line);
@@ -136,7 +137,7 @@ absl::StatusOr<Record> Prompt::Ask(size_t bytes, const std::function<void(User::
   if (bytes > kValueBytesMax) return Wrong(absl::StrCat("key and value have more than ", kValueBytesMax, " bytes; shorten them"));
   if (const absl::StatusOr<Ring> ring = cluster_.ReadRing(); !ring.ok()) return ring.status();
   const auto told = std::make_shared<std::promise<absl::StatusOr<Record>>>();
-  machine_.Post([&question, told] { question([told](const absl::StatusOr<Record>& record) { told->set_value(record); }); });
+  running_.Post([&question, told] { question([told](const absl::StatusOr<Record>& record) { told->set_value(record); }); });
   absl::StatusOr<Record> record = told->get_future().get();
   if (record.ok()) return record;
   return absl::UnavailableError(absl::StrCat(record.status().message(), "; ls shows who is missing"));
@@ -145,7 +146,7 @@ absl::StatusOr<Record> Prompt::Ask(size_t bytes, const std::function<void(User::
 Report Prompt::Get(const Words& words) {
   if (words.size() != 2) return Wrong("get takes a key");
   const std::string& key = words[1];
-  const absl::StatusOr<Record> record = Ask(key.size(), [&](const User::Told& told) { user_.Get(key, kPatience, told); });
+  const absl::StatusOr<Record> record = Ask(key.size(), [&](const User::Told& told) { user_->Get(key, kPatience, told); });
   if (!record.ok()) return record.status();
   if (record->version().ring() == 0 || record->deleted()) return absl::StrCat("nothing is stored as '", key, "'");
   return record->value();
@@ -153,7 +154,7 @@ Report Prompt::Get(const Words& words) {
 
 Report Prompt::Write(const std::string& key, const std::optional<std::string>& value) {
   const absl::StatusOr<Record> record =
-      Ask(key.size() + value.value_or("").size(), [&](const User::Told& told) { user_.Put(key, value, kPatience, told); });
+      Ask(key.size() + value.value_or("").size(), [&](const User::Told& told) { user_->Put(key, value, kPatience, told); });
   if (!record.ok()) return record.status();
   return "";
 }
@@ -174,19 +175,19 @@ std::string Prompt::Measure(bool writes, absl::Duration length) {
   constexpr int kAtOnce = 64;
   constexpr int kKeys = 1000;
   std::atomic<int> under_way = kAtOnce;
-  uint64_t answers = 0;  // this and the next on the thread of the machine
+  uint64_t answers = 0;  // this and the next on the thread of the user
   uint64_t asked = 0;
-  const absl::Duration until = machine_.Now() + length;
+  const absl::Time until = absl::Now() + length;
   std::function<void()> next = [&] {
     const std::string key = absl::StrCat("bench ", asked++ % kKeys);  // no key that is typed has a blank
     const User::Told told = [&](const absl::StatusOr<Record>& record) {
       if (record.ok()) ++answers;
-      if (machine_.Now() < until) return next();
+      if (absl::Now() < until) return next();
       --under_way;
     };
-    writes ? user_.Put(key, std::string(100, 'x'), kPatience, told) : user_.Get(key, kPatience, told);
+    writes ? user_->Put(key, std::string(100, 'x'), kPatience, told) : user_->Get(key, kPatience, told);
   };
-  for (int i = 0; i < kAtOnce; ++i) machine_.Post(next);
+  for (int i = 0; i < kAtOnce; ++i) running_.Post(next);
   const std::string what = writes ? "puts" : "gets";
   WaitFor("the " + what, [&] { return under_way == 0; }, absl::InfiniteDuration()).IgnoreError();
   return absl::StrFormat("%s per second, %d at a time, 100 bytes each: %.0f%s", what, kAtOnce,

@@ -5,12 +5,11 @@
 #include <functional>
 #include <optional>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "cluster.h"
 #include "gikv.pb.h"
-#include "machine.h"
+#include "programs.h"
 #include "user.h"
 
 namespace gikv {
@@ -18,7 +17,6 @@ namespace gikv {
 class Prompt {
  public:
   Prompt();
-  ~Prompt();
   // Does what a line says, and prints what came of it. False: that was the last one.
   bool Do(const std::string& line);
 
@@ -45,9 +43,8 @@ class Prompt {
   std::string Measure(bool writes, absl::Duration length);
 
   Cluster cluster_;
-  Machine machine_;
-  User user_{machine_};
-  std::thread thread_;  // of these two
+  User* user_ = nullptr;  // It is used only on the thread of the next.
+  bramah::RunningProcess running_;
 };
 
 }  // namespace gikv

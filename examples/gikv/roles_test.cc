@@ -17,30 +17,8 @@
 namespace gikv {
 namespace {
 
+using Host = bramah::SimulatedHost;
 using Begin = std::function<std::unique_ptr<Process>(Host&)>;
-
-class ReliableHost : public bramah::SimulatedProcess, public Host {
- public:
-  ReliableHost(bramah::SimulatedHost& host, absl::Duration wait, const Begin& begin) : host_(host), process_(begin(*this)) {
-    host.After(wait, [this] { process_->Start(); });
-  }
-
-  void Heard(int, const std::string& message) override { process_->Hear(message); }
-  std::string address() const override { return std::to_string(host_.number()); }
-  int pid() const override { return host_.number(); }
-  absl::Duration Now() const override { return host_.Now(); }
-  uint64_t Random() override { return host_.Random(); }
-  void After(absl::Duration wait, std::function<void()> work) override { host_.After(wait, std::move(work)); }
-  void Send(const std::string& address, std::string message) override { host_.Send(std::stoi(address), std::move(message)); }
-  void Post(std::function<void()> work) override { work(); }
-  void Tell(const std::string& what) override { host_.Tell(what); }
-  void KeepRunning(int) override {}
-  void Exit() override {}
-
- private:
-  bramah::SimulatedHost& host_;
-  std::unique_ptr<Process> process_;
-};
 
 // Plays the rest of the store.
 class Script : public Process {
@@ -75,7 +53,9 @@ bool Passes(const std::string& faults, const std::function<void(Script&)>& steps
   const Begin script = [&steps](Host& host) { return std::make_unique<Script>(host, steps); };
   const auto start = [&](bramah::SimulatedHost& host) {
     const bool scripted = host.number() == 1;
-    return std::make_unique<ReliableHost>(host, absl::Seconds(scripted ? 0 : 5), scripted ? script : begin);
+    std::unique_ptr<Process> process = scripted ? script(host) : begin(host);
+    host.After(absl::Seconds(scripted ? 0 : 5), [started = process.get()] { started->Start(); });
+    return process;
   };
   std::vector<char*> arguments = {words[0].data(), words[1].data(), words[2].data()};
   return bramah::Simulate(3, arguments.data(), {.processes = 2, .start = start, .end = verdict}) == 0;
@@ -112,7 +92,7 @@ TEST(RolesTest, APrimaryThatIsCutOffFromTheCellStopsAnsweringWithItsLease) {
     }
   };
   const auto verdict = [&] { return answered == std::vector{8} ? "" : "answered at " + testing::PrintToString(answered); };
-  const Begin store = [](Host& host) { return std::make_unique<Store>(host, 1); };
+  const Begin store = [](Host& host) { return std::make_unique<Store>(host, Launcher(), 1); };
   EXPECT_TRUE(Passes("fault { kind: CUT from: 'c2' to: 'r*' both_ways: true at: 12s }", steps, store, verdict));
 }
 

@@ -1,5 +1,4 @@
-// GIKV in the simulator: two masters, three workers and three users, beside a cell, with all faults. Of the messages between them
-// every tenth is lost even when the network is well.
+// GIKV in the simulator: two masters, three workers and three users, beside a cell.
 #include "bramah/simulation.h"
 
 #include <algorithm>
@@ -42,18 +41,18 @@ std::string TextOf(const Record& record) {
 }
 
 // What one process of GIKV finds: a machine that starts it, and starts it again when it has died.
-class Machine : public bramah::SimulatedProcess, public Host {
+class Machine : public bramah::SimulatedProcess {
  public:
   explicit Machine(bramah::SimulatedHost& host) : host_(host) {
     machines().insert(this);
     const int number = host.number();
     if (number >= kFirstStore) return;  // until a view server wants it
     if (number >= kFirstViewServer) {
-      process_ = std::make_unique<ViewServer>(*this);
+      process_ = std::make_unique<ViewServer>(host, MakeLauncher());
     } else if (number > kUsers) {
-      process_ = std::make_unique<Master>(*this);
+      process_ = std::make_unique<Master>(host);
     } else {
-      auto user = std::make_unique<User>(*this);
+      auto user = std::make_unique<User>(host);
       user_ = user.get();
       process_ = std::move(user);
     }
@@ -62,12 +61,12 @@ class Machine : public bramah::SimulatedProcess, public Host {
 
   ~Machine() override { machines().erase(this); }
 
-  void Heard(int, const std::string& message) override {
-    if (process_ != nullptr) return process_->Hear(message);
+  void Heard(int from, const std::string& message) override {
+    if (process_ != nullptr) return process_->Heard(from, message);
     absl::string_view text = message;
     int worker = 0;
     if (!absl::ConsumePrefix(&text, kStart) || !absl::SimpleAtoi(text, &worker)) return;
-    process_ = std::make_unique<Store>(*this, worker);
+    process_ = std::make_unique<Store>(host_, MakeLauncher(), worker);
     process_->Start();
   }
 
@@ -100,27 +99,16 @@ class Machine : public bramah::SimulatedProcess, public Host {
     return unanswered_.empty() || IsLost() ? "" : absl::StrCat("nobody answers for ", unanswered_.begin()->second);
   }
 
-  // ---- Host
-  std::string address() const override { return std::to_string(host_.number()); }
-  int pid() const override { return host_.number(); }
-  absl::Duration Now() const override { return host_.Now(); }
-  uint64_t Random() override { return host_.Random(); }
-  void After(absl::Duration wait, std::function<void()> work) override { host_.After(wait, std::move(work)); }
-  void Send(const std::string& address, std::string message) override {
-    int number = 0;
-    if (absl::SimpleAtoi(address, &number) && Random() % 10 > 0) host_.Send(number, std::move(message));
-  }
-  void Post(std::function<void()> work) override { work(); }
-  void Tell(const std::string& what) override { host_.Tell(what); }
-  void KeepRunning(int worker) override {
-    const int first = kFirstStore + (host_.number() - kFirstViewServer) * kStores;
-    for (int store = first; store < first + kStores; ++store) host_.Send(store, absl::StrCat(kStart, worker));
-  }
-  void Exit() override {
-    host_.After(absl::ZeroDuration(), [this] { process_.reset(); });
+ private:
+  Launcher MakeLauncher() {
+    const auto keep_running = [this](int worker) {
+      const int first = kFirstStore + (host_.number() - kFirstViewServer) * kStores;
+      for (int store = first; store < first + kStores; ++store) host_.Send(store, absl::StrCat(kStart, worker));
+    };
+    const auto exit = [this] { host_.After(absl::ZeroDuration(), [this] { process_.reset(); }); };
+    return {.pid = host_.number(), .keep_running = keep_running, .exit = exit};
   }
 
- private:
   // Whether so many workers have died with all their records that no other one surely has them. Then somebody has to say that
   // they are to be forgotten; nobody does here.
   static bool IsLost() {

@@ -26,7 +26,7 @@ void Store::Opened() {
 
 void Store::Join() {
   Then(bramah::JoinAsync(session(), FileOf("Backup"), name(), Card()), [this](absl::StatusOr<bramah::Handle> joined) {
-    if (absl::IsNotFound(joined.status())) return host().Exit();  // there is no such worker any more
+    if (absl::IsNotFound(joined.status())) return launcher().exit();  // there is no such worker any more
     if (!joined.ok()) return Later([this] { Join(); });
     member_ = *std::move(joined);
     FollowBackups();
@@ -63,7 +63,7 @@ void Store::Look() {
   home_.Update(map_.ring());
   if (serves() && home_.ended()) BeginHome();
   looks_in_vain_ = needed ? 0 : looks_in_vain_ + 1;
-  if (looks_in_vain_ > kLooksInVain) host().Exit();
+  if (looks_in_vain_ > kLooksInVain) launcher().exit();
 }
 
 // Without a view server, only to hand over the records. An empty view may just not have been heard of yet.

@@ -20,7 +20,7 @@ namespace gikv {
 
 class Store : public Process {
  public:
-  Store(Host& host, int worker) : Process(host), worker_(worker) {}
+  Store(bramah::SimulatedHost& host, Launcher launcher, int worker) : Process(host, std::move(launcher)), worker_(worker) {}
 
  protected:
   void Named() override { map_.Follow(); }

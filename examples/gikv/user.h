@@ -15,7 +15,7 @@ namespace gikv {
 
 class User : public Process {
  public:
-  explicit User(Host& host) : Process(host) {}
+  using Process::Process;
 
   // What came of it. kDeadlineExceeded: nobody answered; a change may still happen.
   using Told = std::function<void(const absl::StatusOr<Record>&)>;

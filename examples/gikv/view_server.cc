@@ -45,7 +45,7 @@ void ViewServer::Join() {
 
 void ViewServer::Look() {
   if (!serves_ || ++looks_ % kLooksBetween != 0) return;
-  host().KeepRunning(worker_);
+  launcher().keep_running(worker_);
   Watch();
 }
 

@@ -9,7 +9,7 @@ namespace gikv {
 
 class ViewServer : public Process {
  public:
-  explicit ViewServer(Host& host) : Process(host) {}
+  using Process::Process;
 
  protected:
   void Opened() override;

@@ -81,6 +81,20 @@ TEST(Failure, IsRepeatedByThePrintedCommand) {
   EXPECT_THAT(SavedFile("repeated.txt"), HasSubstr("service.promise: never holds"));
 }
 
+TEST(Failure, TakesTheOptionsOfReplay) {
+  const testing::AssertionResult result = bramah::ForAll(ShortPlans(), {[](const bramah::RunHistory&) { return "never holds"; }});
+  if (std::getenv("BRAMAH_PROPERTY_PLAN") != nullptr) return;  // This is one of the commands.
+  const std::string message = result.message();
+  const auto output_with = [&message](const std::string& options) {
+    const std::string command = "BRAMAH_PROPERTY_REPLAY='" + options + "' " + message.substr(message.rfind('\n') + 1);
+    EXPECT_EQ(std::system(("cd '" + SavedPath(".") + "' && env -i " + command + " > replayed.txt 2>&1").c_str()), 0);
+    return SavedFile("replayed.txt");
+  };
+  EXPECT_THAT(output_with(""), HasSubstr("VIOLATION of service.promise: never holds"));
+  EXPECT_THAT(output_with("--until 3 --state r1"), ContainsRegex("after step 3, .*\nr1: status running"));
+  EXPECT_THAT(output_with("--html again.html --around 0s"), HasSubstr("page: again.html"));
+}
+
 TEST(Failure, IsDatedToItsCause) {
   const auto plan = bramah::FaultPlan::Parse(R"(duration: 9s replicas: 1 clients: 1
       operation { kind: LOCK client: "c1" path: "/l" at: 2s hold: 1s }

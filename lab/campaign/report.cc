@@ -162,6 +162,14 @@ void PrintWithoutEffect(const ordered_json& parts) {
   if (!parts.empty()) absl::PrintF("    to see why: %s\n", TextAt(parts[0], "repro"));
 }
 
+void PrintMissingMarks(const ordered_json& probes_missing) {
+  std::vector<std::string> marks;
+  for (const std::string name : probes_missing) {
+    if (name.starts_with(kMarkPrefix)) marks.push_back(name.substr(kMarkPrefix.size()));
+  }
+  if (!marks.empty()) absl::PrintF("marks that no seed has reached: %s\n", Escaped(absl::StrJoin(marks, ", ")));
+}
+
 void PrintMissing(const ordered_json& missing) {
   for (size_t i = 0; i < std::min(missing.size(), kMissingListedMax); ++i) {
     const ordered_json& shard = missing[i];
@@ -284,6 +292,7 @@ void PrintReport(const ordered_json& report, bool with_groups, bool with_details
   }
   PrintSlow(report["slow"]);
   PrintWithoutEffect(report["without_effect"]);
+  PrintMissingMarks(report["probes_missing"]);
   PrintMissing(report["missing"]);
   if (!report["seeds_left_out"].empty()) absl::PrintF("%s\n", Escaped(LeftOutText(report["seeds_left_out"])));
   if (number("dropped_lines") > 0) absl::PrintF("%d torn or damaged lines were ignored\n", number("dropped_lines"));

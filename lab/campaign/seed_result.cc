@@ -158,6 +158,7 @@ std::vector<std::string> NamedProbesOf(const SeedResult& result) {
   for (size_t i = kProbesByPosition; i < ProbeCount(); ++i) {
     if (result.run.probes.Reached(static_cast<ProbeId>(i))) names.emplace_back(ProbeName(static_cast<ProbeId>(i)));
   }
+  for (const std::string& mark : result.run.marks) names.push_back(std::string(kMarkPrefix) + mark);
   return names;
 }
 

@@ -24,7 +24,10 @@ struct SeedResult {
   std::vector<std::string> without_effect = {};  // sim::Summary::WithoutEffect of a written plan
 };
 
-// The probes of `result` that are stored by name.
+// A mark of a user's service is counted as a probe whose name has this prefix.
+inline constexpr std::string_view kMarkPrefix = "mark ";
+
+// The probes and marks of `result` that are stored by name.
 std::vector<std::string> NamedProbesOf(const SeedResult& result);
 
 // "ok", "violation" or "inconclusive"

@@ -86,7 +86,7 @@ std::optional<Failure> ExplainFailures(const Tally& tally, const ResultFile& sha
     if (Interrupted() != 0) break;
     std::filesystem::create_directories(std::filesystem::path(page_path).parent_path(), error);
     if (auto failure = WriteSimFile(plan_path, PlanFileText(*plan))) return failure;
-    const RunPage page = MakeRunPage(*plan, args, ReplayLine(args, plan_path));
+    const RunPage page = MakeRunPage(*plan, args, PageCommands::OfReplay(ReplayLine(args, plan_path)));
     if (auto failure = WriteSimFile(page_path, page.html)) return failure;
   }
   return std::nullopt;

@@ -6,8 +6,10 @@
 #include <system_error>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "core/base/keyed.h"
 #include "core/base/time_text.h"
 #include "lab/campaign/figures.h"
@@ -21,6 +23,7 @@
 #include "net_real/base/input.h"
 #include "sim/check/checker_ids.h"
 #include "sim/plan/families.h"
+#include "sim/plan/marks.h"
 #include "sim/world/world.h"
 #include "ui/terminal/shell_word.h"
 
@@ -77,6 +80,11 @@ absl::StatusOr<v1::Plan> MakePlanWith(const std::vector<std::string>& set, uint3
   return unfit;
 }
 
+absl::Status StatusOfService(const SimulatedService* service) {
+  const std::string problem = service == nullptr ? "" : lab::ProblemOfService(*service);
+  return problem.empty() ? absl::OkStatus() : absl::InvalidArgumentError(problem);
+}
+
 // Collects the names of Injected::plans_with for one run.
 class InjectionWatch : public sim::Observer {
  public:
@@ -105,28 +113,33 @@ class InjectionWatch : public sim::Observer {
   bool loses_messages_ = false;  // otherwise a lost message belongs to a stream that a cut has ended
 };
 
-// Returns how to repeat the failure of `checker` with the plan in `file`. `test`: as for ShrinkAndSave, or empty.
-std::string RepeatLine(const Property& property, bool has_service, const std::string& checker, const std::string& file,
-                       const std::string& test) {
+// Returns the commands that run the GoogleTest `test` of this program on the plan in the file `path`.
+lab::PageCommands CommandsOfTest(const std::string& path, const std::string& test) {
   std::error_code error;
+  const std::string program = std::filesystem::read_symlink("/proc/self/exe", error);
+  const std::string plan = "BRAMAH_PROPERTY_PLAN=" + ui::Quoted(path);
+  const std::string command = ui::QuotedLine({program, "--gtest_filter=" + test});
+  return {plan + " " + command, {{plan + " BRAMAH_PROPERTY_REPLAY='", "' " + command}}};
+}
+
+// Returns how to repeat the failure of `checker` with the plan in `file`. `test`: as for ShrinkAndSave, or empty.
+lab::PageCommands RepeatCommands(const Property& property, bool has_service, const std::string& checker, const std::string& file,
+                                 const std::string& test) {
   const std::string path = std::filesystem::path(file).filename();  // Bazel moves the file out of its sandbox
-  if (!test.empty()) {
-    const std::string program = std::filesystem::read_symlink("/proc/self/exe", error);
-    return absl::StrCat("BRAMAH_PROPERTY_PLAN=", ui::Quoted(path), " ", ui::QuotedLine({program, "--gtest_filter=" + test}));
-  }
+  if (!test.empty()) return CommandsOfTest(path, test);
   // Only this program knows the property.
   if (property.check != nullptr && checker == "service.promise")
-    return absl::StrCat("CheckProperty(plan.WithFile(\"", path, "\"), property)");
+    return {absl::StrCat("CheckProperty(plan.WithFile(\"", path, "\"), property)"), std::nullopt};
   lab::SimArgs args;
   args.run.refused_excuses = property.refused_excuses;
   args.run.ignored = lab::PropertyJudge(property).Join({}).ignored;
   if (has_service) args.program = "YOUR_SIMULATION";
-  return lab::ReplayLine(args, path);
+  return lab::PageCommands::OfReplay(lab::ReplayLine(args, path));
 }
 
 // Returns the page of a failing plan, and sets `figures` to their text unless the run ends its process.
-std::string PageOfFailure(const v1::Plan& plan, const Property& property, const sim::RunOptions& run, const std::string& repro,
-                          std::string& figures) {
+std::string PageOfFailure(const v1::Plan& plan, const Property& property, const sim::RunOptions& run,
+                          const lab::PageCommands& repro, std::string& figures) {
   lab::PropertyJudge judge(property, /*explains=*/true);
   lab::SimArgs args;
   args.run = judge.Join(run);
@@ -146,6 +159,12 @@ std::string PageOfFailure(const v1::Plan& plan, const Property& property, const 
 std::string ProblemOfCheck(const FaultPlan& plan, const Property& property) {
   const auto& data = FaultPlanAccess::DataOf(plan);
   if (!data.plan.ok()) return absl::StrCat("invalid ", data.source, ": ", data.plan.status().message());
+  const bool asks = absl::c_any_of(data.plan->operation(), [](const auto& item) { return item.kind() == v1::Operation::ASK; });
+  if ((data.plan->needs_service() || asks) && data.run.application == nullptr) {
+    return "the plan needs a service; pass it to FaultPlan::Parse as the second argument";
+  }
+  if (const absl::Status marks = sim::CheckMarks(*data.plan, data.run.marks); !marks.ok())
+    return absl::StrCat("invalid ", data.source, ": ", marks.message());
   if (data.plan->other_cells() > 0 && data.run.application_elsewhere == nullptr) {
     return "the plan has several cells; pass the service that uses them to FaultPlan::Parse";
   }
@@ -172,7 +191,8 @@ FaultPlan FaultPlan::Generate(uint64_t seed, const PlanShape& shape) {
   for (const Faults faults : shape.faults) families |= FamilyBit(faults);
   sim::RunOptions run;
   if (shape.service != nullptr) lab::UseService(*shape.service, options, run);
-  absl::StatusOr<v1::Plan> made = MakePlanWith(shape.set, families, seed, options);
+  const absl::Status usable = StatusOfService(shape.service);
+  absl::StatusOr<v1::Plan> made = usable.ok() ? MakePlanWith(shape.set, families, seed, options) : usable;
   FaultPlan plan;
   plan.data_ = std::make_shared<const Data>(Data{std::move(made), std::move(run), "plan shape", sim::LeftOutBy(options)});
   return plan;
@@ -182,8 +202,9 @@ FaultPlan FaultPlan::Parse(const std::string& text, const SimulatedService* serv
   sim::PlanOptions unused;
   sim::RunOptions run;
   if (service != nullptr) lab::UseService(*service, unused, run);
+  const absl::Status usable = StatusOfService(service);
   FaultPlan plan;
-  plan.data_ = std::make_shared<const Data>(Data{lab::ParseWrittenPlan(text), std::move(run), "plan"});
+  plan.data_ = std::make_shared<const Data>(Data{usable.ok() ? lab::ParseWrittenPlan(text) : usable, std::move(run), "plan"});
   return plan;
 }
 
@@ -226,6 +247,20 @@ std::string CheckProperty(const FaultPlan& plan, const Property& property, Injec
   return result.violations.empty() ? "" : result.violations.front().checker + ": " + result.violations.front().message;
 }
 
+int ReplayProperty(const FaultPlan& plan, const Property& property, const std::string& path, const std::string& options,
+                   const std::string& test) {
+  lab::PropertyJudge judge(property);
+  lab::SimArgs args;
+  args.run = judge.Join(FaultPlanAccess::DataOf(plan).run);
+  args.page_commands = CommandsOfTest(path, test);
+  const std::vector<std::string> words = absl::StrSplit(options, ' ', absl::SkipEmpty());
+  std::vector<const char*> argv = {"BRAMAH_PROPERTY_REPLAY", "replay", path.c_str()};
+  for (const std::string& word : words) argv.push_back(word.c_str());
+  const int code = lab::RunSimulatorCommand(static_cast<int>(argv.size()), argv.data(), args);
+  std::fflush(stdout);
+  return code;
+}
+
 std::string ShrinkAndSave(const FaultPlan& plan, const Property& property, const std::string& stem) {
   return ShrinkAndSave(plan, property, stem, "");
 }
@@ -244,12 +279,14 @@ std::string ShrinkAndSave(const FaultPlan& plan, const Property& property, const
     std::fprintf(stderr, "a failing plan is saved as %s.plan; shrinking it\n", stem.c_str());
   const std::optional<sim::ShrinkResult> shrunk = lab::ShrinkInWorkers(*data.plan, options, lab::SimArgs().hang_after);
   if (!shrunk.has_value()) return "the plan did not fail again, so the property or the service is not deterministic";
-  const std::string repro = RepeatLine(property, data.run.application != nullptr, shrunk->checker, stem + ".plan", test);
+  const bool has_service = data.run.application != nullptr;
+  const lab::PageCommands repro = RepeatCommands(property, has_service, shrunk->checker, stem + ".plan", test);
   std::string figures;
   std::optional<ui::Failure> failure = lab::WriteSimFile(stem + ".plan", lab::PlanFileText(shrunk->plan));
   if (!failure.has_value())
     failure = lab::WriteSimFile(stem + ".html", PageOfFailure(shrunk->plan, property, data.run, repro, figures));
-  const std::string saved = "saved: " + stem + ".plan and .html\nto repeat the failure, in the folder of the plan:\n    " + repro;
+  const std::string saved =
+      "saved: " + stem + ".plan and .html\nto repeat the failure, in the folder of the plan:\n    " + repro.repro;
   const std::string files = failure.has_value() ? failure->cause + "; " + failure->remedy : saved;
   const std::string why = sim::WhyIncomplete(shrunk->end);
   return absl::StrCat(shrunk->checker, ": ", shrunk->plan.comment(), "\nthe plan was shrunk from ", shrunk->items_before, " to ",

@@ -74,22 +74,19 @@ class Inspector : public sim::Observer {
 
   void Attached(const sim::World& world) override { world_ = &world; }
 
-  void Stepping(sim::ProcessId process, const sim::Node&, const Input& input) override {
+  void Stepping(sim::ProcessId process, const sim::Node& node, const Input& input) override {
     if (steps_ + 1 != args_->break_step) return;
-    std::fflush(stdout);
-    absl::FPrintF(stderr,
-                  "before step %d at %s, in which %s takes: %s\n"
-                  "to enter it: tbreak bramah::%s::Step, then continue; variables need the program of 'make debug'\n",
-                  args_->break_step, TimeText(world_->now()), world_->NameOf(process), sim::InputName(input),
-                  world_->NodeOf(process)->server_view() != nullptr ? "replica::Server" : "client::Client");
-    std::raise(SIGTRAP);
+    Break(process, sim::InputName(input), node.server_view() != nullptr ? "replica::Server::Step" : "client::Client::Step");
+  }
+  void ServiceStepping(sim::ProcessId process, const sim::ServiceInput& input) override {
+    if (steps_ + 1 == args_->break_step) Break(process, sim::InputName(input), "SimulatedApplication::Run");
   }
 
   void Stepped(Time, sim::ProcessId process, const sim::Node&, const Input& input, const Effects& effects) override {
-    if (arrived()) return;
-    ++steps_;
-    process_ = world_->NameOf(process);
-    if (arrived()) step_ = sim::DescribeStep(input, effects);
+    if (CountStep(process)) step_ = sim::DescribeStep(input, effects);
+  }
+  void ServiceStepped(Time, sim::ProcessId process, const sim::ServiceStep& step) override {
+    if (CountStep(process)) step_ = sim::DescribeStep(step);
   }
 
   void CarriedOut(Time at, sim::ProcessId) override {
@@ -98,6 +95,23 @@ class Inspector : public sim::Observer {
   void Ended(Time at) override { CaptureState(at); }
 
  private:
+  void Break(sim::ProcessId process, const std::string& input, const char* function) const {
+    std::fflush(stdout);
+    absl::FPrintF(stderr,
+                  "before step %d at %s, in which %s takes: %s\n"
+                  "to enter it: tbreak bramah::%s, then continue; variables need the program of 'make debug'\n",
+                  args_->break_step, TimeText(world_->now()), world_->NameOf(process), input, function);
+    std::raise(SIGTRAP);
+  }
+
+  // Returns whether this is the step of --until.
+  bool CountStep(sim::ProcessId process) {
+    if (arrived()) return false;
+    ++steps_;
+    process_ = world_->NameOf(process);
+    return arrived();
+  }
+
   // Returns whether --state selects the process: by its name, by its first letter as in "r*", by its role, or as "all".
   bool IsSelected(sim::ProcessId id) const {
     const auto is_given = [this](std::string_view word) { return absl::c_linear_search(args_->state, word); };
@@ -233,7 +247,7 @@ int Inspect(const Context& context, const SimArgs& sim, const InspectArgs& args,
   if (args.break_step != 0 && !HasDebugger()) return Report(context, RestartInGdb());
   Inspector inspector(&args);
   ProgressLine line;
-  options.observers = {&inspector};
+  options.observers.push_back(&inspector);
   options.stop_at = args.time;
   options.proceed = [&, has_timeline = options.timeline != nullptr](uint64_t number) {
     if (number % kShowEvery == 0 && !has_timeline) line.Show(absl::StrCat("step ", inspector.steps()));

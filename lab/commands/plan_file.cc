@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "bramah/internal/version/version.h"
 #include "core/base/edit_distance.h"
@@ -12,6 +13,7 @@
 #include "net_real/base/input.h"
 #include "sim/check/checker_ids.h"
 #include "sim/plan/idle_fields.h"
+#include "sim/plan/marks.h"
 #include "ui/terminal/text.h"
 
 namespace bramah::lab {
@@ -108,6 +110,8 @@ void AddServerDefaults(v1::Knobs& knobs) {
 void AddWrittenDefaults(v1::Plan& plan) {
   plan.set_version(1);
   plan.set_full_strength(true);
+  plan.set_service_steps(true);
+  plan.set_shuffled_backlogs(true);
   AddServerDefaults(*plan.mutable_knobs());
   if (plan.disk().lost_ppm() == 0 && plan.disk().torn_ppm() == 0) {
     plan.mutable_disk()->set_lost_ppm(500'000);
@@ -147,6 +151,29 @@ absl::Status CompleteWrittenPlan(v1::Plan& plan) {
   return absl::OkStatus();
 }
 
+// Checks that the plan in `path` fits the service of this program, or its lack of one.
+std::optional<Failure> CheckAgainstService(const Context& context, const SimArgs& args, const std::string& path,
+                                           const v1::Plan& plan) {
+  const absl::Status marks = sim::CheckMarks(plan, args.run.marks);
+  if (args.run.application == nullptr && (plan.needs_service() || !marks.ok())) {
+    return Failure{net_real::kExitBadData, "bad_plan", path + " needs a user's service", "run it with that service's simulation"};
+  }
+  if (!marks.ok()) {
+    return Failure{net_real::kExitBadData, "bad_plan", path + ": " + std::string(marks.message()),
+                   "use a mark of SimulatedService::marks, or a built-in one; see docs/services.md"};
+  }
+  const sim::PlanOptions& service = args.options;
+  if (service.service != 0 && plan.clients() != service.service) {
+    Warn(context, absl::StrCat(path, " has ", plan.clients(), " clients, and the service ", service.service, " processes"),
+         absl::StrCat("write 'clients: ", service.service, "', unless that is the experiment"));
+  }
+  if (service.service != 0 && plan.other_cells() + 1 < service.service_cells) {
+    Warn(context, absl::StrCat(path, " has fewer cells than the service, whose other endpoints then lead to the first"),
+         absl::StrCat("write 'other_cells: ", service.service_cells - 1, "'"));
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 absl::StatusOr<v1::Plan> ParseWrittenPlan(std::string_view text) {
@@ -175,6 +202,7 @@ std::optional<Failure> LoadPlanFile(const Context& context, const SimArgs& args,
                    IsOtherVersion(writer) ? "repair the plan, or use version " + writer + ", which wrote it"
                                           : "repair the plan; see docs/plans.md and '" + args.program + " list'"};
   }
+  if (auto failure = CheckAgainstService(context, args, path, *parsed)) return failure;
   const auto asks = [](const auto& item) { return item.kind() == v1::Operation::ASK; };
   if (args.run.application == nullptr && parsed->program().empty() &&
       std::any_of(parsed->operation().begin(), parsed->operation().end(), asks)) {

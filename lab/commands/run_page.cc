@@ -22,13 +22,14 @@ constexpr size_t kPageBytesMax = 5'000'000;
 constexpr size_t kPageItemsMax = 100'000;
 constexpr size_t kPagePlanBytesMax = 4'000'000;  // plans compress to about a tenth
 
-std::string RenderRecording(const sim::Recording& recording, const v1::Plan& plan, const std::string& repro) {
+std::string RenderRecording(const sim::Recording& recording, const v1::Plan& plan, const PageCommands& repro) {
   const std::string plan_text = PlanFileText(plan);
   for (size_t items = kPageItemsMax;; items /= 2) {
     nlohmann::ordered_json data = sim::RecordingJson(recording, items);
     Figures::Of(recording.result).AddTo(data);
     data["version"] = Version();
-    data["repro"] = repro;
+    data["repro"] = repro.repro;
+    data["with_options"] = repro.with_options.has_value() ? nlohmann::ordered_json(*repro.with_options) : nullptr;
     data["trace_hash"] = absl::StrCat(absl::Hex(recording.result.trace_hash, absl::kZeroPad16));
     const bool has_plan = plan_text.size() <= kPagePlanBytesMax && items > kPageItemsMax / 64;
     data["plan"] = has_plan ? plan_text : "";
@@ -40,14 +41,16 @@ std::string RenderRecording(const sim::Recording& recording, const v1::Plan& pla
 
 // Ends the run as a failed assertion does, when a step is about to begin.
 struct StepInterrupter : sim::Observer {
-  void Stepping(sim::ProcessId, const sim::Node&, const Input&) override {
+  void Stepping(sim::ProcessId, const sim::Node&, const Input&) override { Interrupt(); }
+  void ServiceStepping(sim::ProcessId, const sim::ServiceInput&) override { Interrupt(); }
+  void Interrupt() const {
     if (armed) throw sim::CheckFailed{{__FILE__, __LINE__, "interrupted"}};
   }
   bool armed = false;
 };
 
 // Shows `fatal` as the violation of a run that was stopped just before it.
-std::string RenderFatal(sim::Recording recording, const sim::RunResult& fatal, const v1::Plan& plan, const std::string& repro) {
+std::string RenderFatal(sim::Recording recording, const sim::RunResult& fatal, const v1::Plan& plan, const PageCommands& repro) {
   recording.result.note = fatal.violations.empty() ? fatal.note : "The picture ends before the step that did not return.";
   recording.result.violations = fatal.violations;
   for (sim::Violation& violation : recording.result.violations) violation.at = recording.result.simulated;
@@ -57,12 +60,12 @@ std::string RenderFatal(sim::Recording recording, const sim::RunResult& fatal, c
 
 }  // namespace
 
-std::string RenderRunPage(const v1::Plan& plan, const sim::RunOptions& options, const std::string& repro,
+std::string RenderRunPage(const v1::Plan& plan, const sim::RunOptions& options, const PageCommands& repro,
                           std::optional<Time> around) {
   return RenderRecording(sim::RecordRun(plan, options, around), plan, repro);
 }
 
-std::string RenderPageOfCause(const v1::Plan& plan, const sim::RunOptions& options, const std::string& repro,
+std::string RenderPageOfCause(const v1::Plan& plan, const sim::RunOptions& options, const PageCommands& repro,
                               const sim::Violation& cause) {
   sim::Recording recording = sim::RecordRun(plan, options, cause.at);
   recording.result.violations = {cause};
@@ -70,7 +73,7 @@ std::string RenderPageOfCause(const v1::Plan& plan, const sim::RunOptions& optio
   return RenderRecording(recording, plan, repro);
 }
 
-RunPage MakeRunPage(const v1::Plan& plan, const SimArgs& args, const std::string& repro, std::optional<Time> around) {
+RunPage MakeRunPage(const v1::Plan& plan, const SimArgs& args, const PageCommands& repro, std::optional<Time> around) {
   // Records the events before number `stop`, and with `into_it` that one up to its first step.
   const auto record_until = [&](uint64_t stop, bool into_it, JobProgress& progress) {
     constexpr uint64_t kShowEvery = 1 << 16;
@@ -96,7 +99,7 @@ RunPage MakeRunPage(const v1::Plan& plan, const SimArgs& args, const std::string
 
   const sim::RunResult fatal = ResultOfEnd(end);
   const uint64_t stop = end.progress;
-  // An event that runs only the code of a service has no step, so it is fatal again.
+  // An event that fails before its first step is fatal again.
   for (const bool into_it : {true, false}) {
     const auto until_fatal = [&](JobProgress& progress) {
       return RenderFatal(record_until(stop, into_it, progress), fatal, plan, repro);

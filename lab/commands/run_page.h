@@ -15,16 +15,16 @@ struct RunPage {
   std::optional<sim::RunResult> fatal;
 };
 
-// The page of `plan`, of at most 5 MB, recorded in this process. `repro`: the command that it shows. `around`: see RecordRun.
-std::string RenderRunPage(const v1::Plan& plan, const sim::RunOptions& options, const std::string& repro,
+// The page of `plan`, of at most 5 MB, recorded in this process. `around`: see RecordRun.
+std::string RenderRunPage(const v1::Plan& plan, const sim::RunOptions& options, const PageCommands& repro,
                           std::optional<Time> around = std::nullopt);
 
 // The same for a run that is judged at its end. The page shows `cause` as its violation, and opens there.
-std::string RenderPageOfCause(const v1::Plan& plan, const sim::RunOptions& options, const std::string& repro,
+std::string RenderPageOfCause(const v1::Plan& plan, const sim::RunOptions& options, const PageCommands& repro,
                               const sim::Violation& cause);
 
 // As RenderRunPage, recorded in a child process with args.run. REQUIRES: this process has one thread.
-RunPage MakeRunPage(const v1::Plan& plan, const SimArgs& args, const std::string& repro,
+RunPage MakeRunPage(const v1::Plan& plan, const SimArgs& args, const PageCommands& repro,
                     std::optional<Time> around = std::nullopt);
 
 }  // namespace bramah::lab

@@ -73,11 +73,16 @@ void AddPlanFlags(CLI::App& verb, SimArgs& args, const std::function<void()>& af
   AddSetFlag(verb, args.overrides, after_set);
   std::string profiles = sim::DescribeProfiles() + "  " + kEachProfile + ": seeds cycle through the profiles above\n";
   if (!args.options.programs.empty()) profiles += "  library, dns, mirror: programs on the client library\n";
+  if (args.options.service != 0) profiles = sim::DescribeServiceProfiles() + profiles;
   verb.footer("Profiles:\n" + profiles);
 }
 
 std::optional<Failure> PassSizesToGenerator(SimArgs& args) {
   if (!args.plan_file.empty() || !IsSeed(args.subject)) return std::nullopt;
+  if (args.options.service != 0 && args.options.clients.value_or(args.options.service) != args.options.service) {
+    return UsageFailure("the clients are the processes of the service",
+                        "leave out --clients, or change SimulatedService::processes");
+  }
   for (const char* const size : {"replicas", "clients", "duration"}) {
     const std::string flag = std::string("--") + size;
     const auto sets_size = [size](const sim::Override& change) { return change.field.name() == size; };
@@ -166,6 +171,7 @@ std::string SeedFlags(const SimArgs& args) {
 }
 
 std::string ReproLine(const SimArgs& args) {
+  if (args.page_commands.has_value()) return args.page_commands->repro;
   if (!IsSeed(args.subject)) return ReplayLineWith(args, args.subject, SetFlags(args.overrides));
   return ReproOfSeed({Version(), "", args.program, SeedFlags(args), {}}, ParseNumber(args.subject).value_or(0));
 }

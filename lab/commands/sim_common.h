@@ -2,6 +2,7 @@
 #ifndef BRAMAH_LAB_COMMANDS_SIM_COMMON_H_
 #define BRAMAH_LAB_COMMANDS_SIM_COMMON_H_
 
+#include <array>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -15,6 +16,16 @@
 #include "ui/terminal/context.h"
 
 namespace bramah::lab {
+
+// The commands that a page shows.
+struct PageCommands {
+  // For a command line of `replay`, which takes further options at its end.
+  static PageCommands OfReplay(const std::string& line) { return {line, {{line + " ", ""}}}; }
+
+  std::string repro;  // Repeats the run.
+  // What stands before and after options of `replay` in a command that applies them to the run. Unset: there is no such command.
+  std::optional<std::array<std::string, 2>> with_options;
+};
 
 // What a seed or plan is given as, and the flags that matter for its run.
 struct SimArgs {
@@ -30,10 +41,14 @@ struct SimArgs {
   Duration hang_after = 60 * kSecond;   // of wall time in one step
   std::string program = "bramah sim";   // in the lines that reproduce a run
   std::string from_version;             // of the program that printed the command line; empty: unknown
+  std::optional<PageCommands> page_commands;  // for a run that `program` cannot repeat, such as that of a property
 };
 
 // Adds the simulator's subcommands; `defaults` is what their command lines begin with.
 void AddSimulatorVerbs(CLI::App& sim, Context& context, const SimArgs& defaults);
+
+// Runs a command line with those subcommands, and returns the exit code for main.
+int RunSimulatorCommand(int argc, const char* const* argv, const SimArgs& defaults);
 
 // Adds the options that shape the plan of a seed, --plan and --set. The caller has to call PassSizesToGenerator for the runs of
 // seeds; `after_set` may do so, as `then` of AddSetFlag.

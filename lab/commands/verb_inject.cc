@@ -78,6 +78,7 @@ class InjectionSweep {
 
   std::optional<Failure> Prepare() {
     if (auto failure = LoadPlan(context_, args_.sim, plan_)) return failure;
+    if (args_.sim.run.application != nullptr) plan_.set_service_steps(true);
     std::error_code error;
     if (std::filesystem::equivalent(args_.out, IsSeed(args_.sim.subject) ? args_.sim.plan_file : args_.sim.subject, error))
       return UsageFailure("a violation would overwrite the plan " + args_.out, "name another file with --out");

@@ -197,6 +197,7 @@ sim::RunOptions WithTimeline(const Context& context, const ReplayArgs& args) {
   options.timeline_has_calls = args.filter.IsSet();
   options.timeline = [&args](Time at, const std::string& line) {
     if (args.filter.Takes(at, line)) absl::PrintF("%12.6f  %s\n", Seconds(at), Escaped(line));
+    if (args.sim.run.application != nullptr) std::fflush(stdout);  // A user's service may crash this program at any step.
   };
   return options;
 }
@@ -206,7 +207,7 @@ std::optional<Failure> RunHere(const Context& context, const ReplayArgs& args, R
   std::optional<LineWriter> trace;
   sim::RunOptions options = WithTimeline(context, args);
   options.version = Version();
-  options.observers = {&replay.summary};
+  options.observers.push_back(&replay.summary);
   if (!args.trace.empty() && !trace.emplace(args.trace).failure().has_value()) {
     options.trace = [&trace](const std::string& line) { trace->Add(line); };
   }
@@ -231,7 +232,8 @@ int RunReplay(const Context& context, const ReplayArgs& args) {
   if (args.inspect.IsSet()) return Inspect(context, args.sim, args.inspect, replay.plan, WithTimeline(context, args));
   RunPage page;
   if (!args.html.empty()) {
-    page = MakeRunPage(replay.plan, args.sim, ReproLine(args.sim), args.around_given ? std::optional(args.around) : std::nullopt);
+    const PageCommands commands = args.sim.page_commands.value_or(PageCommands::OfReplay(ReproLine(args.sim)));
+    page = MakeRunPage(replay.plan, args.sim, commands, args.around_given ? std::optional(args.around) : std::nullopt);
     if (auto failure = WriteSimFile(args.html, page.html)) return Report(context, *failure);
   }
   std::optional<Failure> trace_failure;

@@ -169,6 +169,8 @@ class SweepRun {
     shard_ = {args_.out, "this run", {Version(), BuildId(), args_.sim.program, SeedFlags(args_.sim), {}}};
     for (size_t i = kProbesByPosition; i < ProbeCount(); ++i)
       shard_.header.named_probes.emplace(ProbeName(static_cast<ProbeId>(i)), ProbeMeaning(static_cast<ProbeId>(i)));
+    for (const std::string& mark : args_.sim.run.marks)
+      shard_.header.named_probes.emplace(std::string(kMarkPrefix) + mark, "the service passes this mark");
     if (auto failure = ParseSeedSet(args_, shard_.header.seeds)) return failure;
     if (!args_.sim.plan_file.empty()) {
       v1::Plan& plan = given_.emplace(args_.plan.value_or(v1::Plan()));

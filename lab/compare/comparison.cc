@@ -37,6 +37,15 @@ uint64_t SeedsRunIn(const Variant& variant) { return variant.tally.size() - vari
 // The name of a count of a single kind of message is that of its total, a dot, and the kind. A region's name may have dots too.
 bool IsOfKind(const std::string& name) { return name.find('.') < name.find(sim::kRegionMark); }
 
+bool HasServiceFigures(const std::vector<Variant>& variants) {
+  for (const Variant& variant : variants) {
+    for (const auto& [seed, kept] : variant.seeds) {
+      if (kept.measures.counts.contains(kServiceCompleted)) return true;
+    }
+  }
+  return false;
+}
+
 // Returns the figures that the results of `variants` have.
 std::vector<ComparedFigure> FiguresOf(const std::vector<Variant>& variants, const FigureOptions& options) {
   std::set<std::string> kinds;
@@ -49,7 +58,11 @@ std::vector<ComparedFigure> FiguresOf(const std::vector<Variant>& variants, cons
       }
     }
   }
-  return ListFigures(ParsePercentiles(options.percentiles).value_or(std::set<double>()), kinds, regions);
+  const std::set<double> percentiles = ParsePercentiles(options.percentiles).value_or(std::set<double>());
+  std::vector<ComparedFigure> figures;
+  if (HasServiceFigures(variants)) figures = ListServiceFigures(percentiles);
+  for (ComparedFigure& figure : ListFigures(percentiles, kinds, regions)) figures.push_back(std::move(figure));
+  return figures;
 }
 
 ordered_json NumberOrNull(double value) { return std::isnan(value) ? ordered_json() : ordered_json(value); }
@@ -259,7 +272,10 @@ ordered_json Comparison::FiguresJson(const ordered_json& variants, const std::fu
 
 ordered_json Comparison::DistributionsJson() const {
   ordered_json distributions = ordered_json::array();
-  for (const ComparedDistribution& distribution : kComparedDistributions) {
+  std::vector<ComparedDistribution> compared;
+  if (HasServiceFigures(variants_)) compared.assign(std::begin(kServiceDistributions), std::end(kServiceDistributions));
+  compared.insert(compared.end(), std::begin(kComparedDistributions), std::end(kComparedDistributions));
+  for (const ComparedDistribution& distribution : compared) {
     const std::string name = distribution.name;
     ordered_json curves = ordered_json::array();
     for (const Variant& variant : variants_) {

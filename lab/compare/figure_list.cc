@@ -141,4 +141,15 @@ std::vector<ComparedFigure> ListFigures(const std::set<double>& percentiles, con
   return figures;
 }
 
+std::vector<ComparedFigure> ListServiceFigures(const std::set<double>& percentiles) {
+  std::vector<ComparedFigure> figures;
+  for (const ComparedDistribution& distribution : kServiceDistributions) {
+    for (const double percentile : percentiles) figures.push_back(PercentileFigure(distribution, percentile));
+  }
+  figures.push_back({"service_operations_per_second", "service operations per second", "", CountPerSecond(kServiceCompleted)});
+  const Statistic unanswered{.name = "service_unanswered", .divisor = "seeds"};
+  figures.push_back({"service_unanswered", "unanswered service operations per seed", "", unanswered});
+  return figures;
+}
+
 }  // namespace bramah::lab

@@ -35,6 +35,11 @@ struct ComparedDistribution {
 inline constexpr ComparedDistribution kComparedDistributions[] = {
     {"outage", "outage"}, {"read", "read latency"}, {"write", "write latency"}, {"grant", "lock grant"}};
 
+// The latencies of a user's service, and the count by which its runs are recognised.
+inline constexpr ComparedDistribution kServiceDistributions[] = {{"service_read", "service read latency"},
+                                                                 {"service_write", "service write latency"}};
+inline constexpr char kServiceCompleted[] = "service_completed";
+
 // The name of a histogram that holds only the longest outage of a whole run.
 inline constexpr char kLongestOutage[] = "longest_outage";
 
@@ -46,6 +51,8 @@ absl::StatusOr<std::set<double>> ParsePercentiles(std::string_view text);
 // those of the regions that have figures of their own.
 std::vector<ComparedFigure> ListFigures(const std::set<double>& percentiles, const std::set<std::string>& kinds,
                                         const std::set<std::string>& regions = {});
+// Returns the figures of a user's service, which come before those.
+std::vector<ComparedFigure> ListServiceFigures(const std::set<double>& percentiles);
 
 }  // namespace bramah::lab
 

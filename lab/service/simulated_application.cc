@@ -1,15 +1,20 @@
 #include "lab/service/simulated_application.h"
 
 #include <algorithm>
+#include <exception>
+#include <set>
 #include <utility>
 
+#include "absl/algorithm/container.h"
 #include "absl/cleanup/cleanup.h"
+#include "absl/strings/str_cat.h"
+#include "bramah/internal/process/host_limits.h"
 #include "core/base/hash.h"
 
 namespace bramah {
 namespace {
 
-thread_local SimulatedHost* running_host = nullptr;
+thread_local SimulatedApplication* running_host = nullptr;
 
 }  // namespace
 
@@ -98,6 +103,9 @@ std::unique_ptr<Loop::Alarm> SimulatedApplication::Loop::MakeAlarm() {
 std::unique_ptr<Loop::Client> SimulatedApplication::Loop::MakeClient(net_real::ClientOptions options) {
   if (process_ == nullptr) return std::make_unique<SimulatedApplication::Client>(shared_from_this(), nullptr, 0);
   SimulatedClient& cell = process_->ClientAt(options.endpoints.front());
+  if (cell.options().on_event != nullptr && cell.view()->state == client::SessionState::kOpening) {
+    process_->Tell("opens two sessions at once, which cancel each other; a simulated process has one at a time with each cell");
+  }
   const uint64_t number = cell.Attach(std::move(options));
   return std::make_unique<SimulatedApplication::Client>(shared_from_this(), &cell, number);
 }
@@ -122,18 +130,22 @@ SimulatedClient& SimulatedApplication::ClientAt(const std::string& endpoint) {
   return found == clients_.end() ? *this : **found;
 }
 
-SimulatedHost* SimulatedApplication::Running() { return running_host; }
+SimulatedApplication* SimulatedApplication::Running() { return running_host; }
 
 void SimulatedApplication::Run(Time now, const std::function<void()>& work) {
   if (loop_ == nullptr) return;
   now_ = now;
   const bramah::Loop::Instead here(loop_);
   const absl::Cleanup restore = [former = std::exchange(running_host, this)] { running_host = former; };
-  work();
-  while (!posted_.empty()) {
-    const std::function<void()> next = std::move(posted_.front());
-    posted_.pop_front();
-    next();
+  try {
+    work();
+    while (!posted_.empty()) {
+      const std::function<void()> next = std::move(posted_.front());
+      posted_.pop_front();
+      next();
+    }
+  } catch (const std::exception& error) {
+    Broken(absl::StrCat("c", number_, " has thrown an exception: ", error.what()));
   }
 }
 
@@ -142,7 +154,13 @@ void SimulatedApplication::Run(Time now, const std::function<void()>& work) {
 void SimulatedApplication::ClientStarted(Time now) {
   if (!std::all_of(clients_.begin(), clients_.end(), [](const SimulatedClient* client) { return client->running(); })) return;
   loop_ = std::make_shared<Loop>(this);
+  std::set<std::string, std::less<>> names;
+  for (const auto& [name, size] : FileSizes()) names.insert(name);
+  disk_.emplace(static_cast<QueuedDisk::Host*>(this), std::move(names));
   Run(now, [this] { process_ = service_->start(*this); });
+  if (process_ != nullptr) return;
+  Broken("`start` returned no process; return one for every number");
+  process_ = std::make_unique<SimulatedProcess>();
 }
 
 // Whatever goes now may want to say good-bye; nobody hears that.
@@ -154,15 +172,17 @@ void SimulatedApplication::ClientStopped() {
   for (SimulatedClient* const client : clients_) client->Forget();
   std::exchange(alarms_, {}).clear();
   std::exchange(posted_, {}).clear();
-  messages_.clear();
+  disk_.reset();
+  effects_.clear();
   loop_ = nullptr;
 }
 
 void SimulatedApplication::Due(uint32_t operation) {
   if (loop_ == nullptr) return;  // its clients in other cells are still starting
   // The same whatever else is in the plan.
-  const uint64_t what = FoldHash(static_cast<uint64_t>(operations_[operation]->at_ns()), number_);
-  Wake(now_, [this, what] { process_->Asked(what); });  // like an alarm, it waits while the process is paused
+  const v1::Operation& asked = *operations_[operation];
+  const uint64_t what = asked.has_request() ? asked.request() : FoldHash(static_cast<uint64_t>(asked.at_ns()), number_);
+  Wake(now_, [this, what] { process_->Asked(what); }, what);  // like an alarm, it waits while the process is paused
 }
 
 void SimulatedApplication::Heard(uint32_t from, const std::string& text) {
@@ -170,7 +190,7 @@ void SimulatedApplication::Heard(uint32_t from, const std::string& text) {
 }
 
 void SimulatedApplication::After(absl::Duration wait, std::function<void()> work) {
-  Wake(now_ + std::max<int64_t>(0, absl::ToInt64Nanoseconds(wait)), std::move(work));
+  if (work != nullptr) Wake(now_ + TimerWaitOf(wait), std::move(work));
 }
 
 // What a process does differs with the seed, and so do the times at which it asks.
@@ -179,14 +199,32 @@ uint64_t SimulatedApplication::Random() {
   return drawn_;
 }
 
-void SimulatedApplication::Want(Wish::Kind kind, int to, std::string text) {
-  wishes_.push_back({kind, static_cast<uint32_t>(messages_.size())});
-  messages_.push_back({static_cast<uint32_t>(to), std::move(text)});
+void SimulatedApplication::Send(int to, std::string message) {
+  if (std::string problem = ProblemOfServiceMessage(message); !problem.empty()) return Broken(std::move(problem));
+  if (to < 1) return Tell(absl::StrCat("cannot send to process ", to, ": there is none; number the processes from 1"));
+  effects_.push_back({sim::ServiceEffect::kSend, static_cast<uint32_t>(to), std::move(message)});
 }
 
-uint32_t SimulatedApplication::Wake(Time at, std::function<void()> work) {
+void SimulatedApplication::Mark(std::string_view name) {
+  if (name.starts_with('@')) return Broken("Mark got '" + std::string(name) + "'; use a name that does not begin with @");
+  if (absl::c_linear_search(service_->marks, name)) return PassMark(name);
+  Broken("Mark got '" + std::string(name) + "', which is not declared; add it to SimulatedService::marks");
+}
+
+std::map<std::string, std::string> SimulatedApplication::State() const {
+  return process_ == nullptr ? std::map<std::string, std::string>() : process_->State();
+}
+
+std::optional<sim::ServiceInput> SimulatedApplication::InputOfWake(uint32_t tag) const {
+  const auto alarm = alarms_.find(tag);
+  if (alarm == alarms_.end() || alarm->second.at > now_) return std::nullopt;
+  const std::optional<uint64_t> request = alarm->second.request;
+  return sim::ServiceInput{request.has_value() ? sim::ServiceInput::kRequest : sim::ServiceInput::kTimer, request.value_or(0)};
+}
+
+uint32_t SimulatedApplication::Wake(Time at, std::function<void()> work, std::optional<uint64_t> request) {
   const uint32_t tag = next_tag_++;
-  alarms_[tag] = {at, std::move(work)};
+  alarms_[tag] = {at, std::move(work), request};
   wishes_.push_back({Wish::kWake, tag, std::max<Duration>(0, at - now_)});
   return tag;
 }
@@ -203,6 +241,43 @@ void SimulatedApplication::Woken(uint32_t tag) {
   alarms_.erase(alarm);
   // `work` is destroyed on the simulated loop too. Elsewhere, the destructor of a session that it holds would block.
   Run(now_, [&work] { std::exchange(work, nullptr)(); });
+}
+
+// ------------------------------------------------------------------------------------------------------------------- its disk
+
+void SimulatedApplication::Queued(const FileOp& op, std::string_view name, std::string_view to) {
+  file_names_.try_emplace(op.file, name);
+  if (op.kind == FileOp::kRename) file_names_.try_emplace(op.to, to);
+  effects_.push_back({sim::ServiceEffect::kDisk, 0, TextOf(op)});
+}
+
+std::optional<std::vector<FileOp>> SimulatedApplication::BeginBatch() {
+  const QueuedDisk::Batch* const batch = disk_.has_value() ? disk_->Begin() : nullptr;
+  return batch == nullptr ? std::nullopt : std::optional(batch->ops);
+}
+
+void SimulatedApplication::EndBatch(std::optional<DiskError> error, const std::string& what) {
+  Run(now_, [&] { disk_.value().End(error, what); });
+}
+
+std::string SimulatedApplication::TextOf(const FileOp& op) const {
+  const std::string& name = file_names_.at(op.file);
+  switch (op.kind) {
+    case FileOp::kCreate: return "create " + name;
+    case FileOp::kWrite: return absl::StrCat("write ", name, " ", op.offset, "+", op.bytes.size());
+    case FileOp::kTruncate: return absl::StrCat("truncate ", name, " at ", op.length);
+    case FileOp::kRename: return "rename " + name + " to " + file_names_.at(op.to);
+    case FileOp::kUnlink: return "remove " + name;
+    case FileOp::kSyncData: return "sync " + name;
+    default: return "sync the directory";
+  }
+}
+
+std::map<std::string, uint64_t> SimulatedApplication::FileSizes() const {
+  std::map<std::string, uint64_t> sizes;
+  if (file_names_.empty()) return sizes;
+  for (const FileInfo& file : files_.list()) sizes[file_names_.at(file.id)] = file.size;
+  return sizes;
 }
 
 }  // namespace bramah

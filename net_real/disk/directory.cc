@@ -111,18 +111,25 @@ Directory::~Directory() {
   if (fd_ >= 0) close(fd_);
 }
 
+int Directory::Lock(const std::string& path) {
+  if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return errno;
+  fd_ = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  return fd_ >= 0 && flock(fd_, LOCK_EX | LOCK_NB) == 0 ? 0 : errno;
+}
+
+int Directory::OpenForService(const std::string& path) {
+  const int error = Lock(path);
+  return error != 0 ? error : SyncName(path, fd_);
+}
+
 std::optional<Failure> Directory::Open(const std::string& path) {
   if (std::error_code error; !std::filesystem::exists(path, error)) {
     const std::filesystem::path above = std::filesystem::weakly_canonical(std::filesystem::path(path) / "..", error);
     if (std::optional<Failure> failure = RefuseRootIn(above)) return failure;
   }
-  if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return CannotUse(path, errno);
   Directory opened;
-  opened.fd_ = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (opened.fd_ < 0) return CannotUse(path, errno);
-  if (flock(opened.fd_, LOCK_EX | LOCK_NB) != 0) {
-    if (errno != EWOULDBLOCK) return CannotUse(path, errno);
-    return IsInUse(path, "stop that process, or pass this replica's own --dir");
+  if (const int error = opened.Lock(path)) {
+    return error == EWOULDBLOCK ? IsInUse(path, "stop that process, or pass this replica's own --dir") : CannotUse(path, error);
   }
   if (std::optional<Failure> failure = ListFiles(path, opened.fd_, &opened.files_)) return failure;
   if (opened.files_.empty() && IsOfZooKeeper(opened.fd_)) {

@@ -32,6 +32,10 @@ class Directory {
   // directory, or the list is not certain to be whole: a replica that sees no files begins anew, without its promises.
   std::optional<Failure> Open(const std::string& path);
 
+  // Creates and locks `path` likewise, for a process of a user's service, and lists nothing. Returns 0 or an errno, which is
+  // EWOULDBLOCK if the lock is taken.
+  int OpenForService(const std::string& path);
+
   // Opens and lists `path` for somebody who changes nothing there. Exit 73 if there is no such directory, a process uses it, or
   // the list is not certain to be whole. A replica may start afterwards: see FindUser.
   std::optional<Failure> OpenToRead(const std::string& path);
@@ -54,6 +58,8 @@ class Directory {
   int fd() const { return fd_; }
 
  private:
+  int Lock(const std::string& path);
+
   int fd_ = -1;
   std::vector<FileInfo> files_;
 };

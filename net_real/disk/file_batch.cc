@@ -27,6 +27,7 @@ std::string_view OpName(FileOp::Kind kind) {
     case FileOp::kSyncDir: return "sync directory";
     case FileOp::kUnlink: return "remove";
     case FileOp::kRead: return "read";
+    case FileOp::kTruncate: return "truncate";
   }
   return "operation";
 }
@@ -72,6 +73,7 @@ FileRunner::~FileRunner() {
 }
 
 BatchResult FileRunner::Run(const Batch& batch) {
+  names_ = batch.names;
   BatchResult result;
   result.lane = batch.lane;
   result.ticket = batch.ticket;
@@ -83,8 +85,8 @@ BatchResult FileRunner::Run(const Batch& batch) {
     result.ok = false;
     result.failed_op = static_cast<uint16_t>(i);
     result.error = Classify(op.kind, error);
-    result.what = std::string(OpName(op.kind)) + " " + FileName(op.file) + ": " + std::strerror(error);
-    if (error == EACCES) result.denied = FileName(op.file);
+    result.what = std::string(OpName(op.kind)) + " " + NameOf(op.file) + ": " + std::strerror(error);
+    if (error == EACCES) result.denied = NameOf(op.file);
     break;
   }
   return result;
@@ -99,10 +101,11 @@ int FileRunner::Execute(const FileOp& op, BatchResult& result) {
     case FileOp::kRename:
       Forget(op.file);
       Forget(op.to);
-      return ErrorOf(renameat(directory_, FileName(op.file).c_str(), directory_, FileName(op.to).c_str()));
+      return ErrorOf(renameat(directory_, NameOf(op.file).c_str(), directory_, NameOf(op.to).c_str()));
     case FileOp::kSyncDir: return ErrorOf(fsync(directory_));
     case FileOp::kUnlink: return Remove(op.file);
     case FileOp::kRead: return Read(op, result);
+    case FileOp::kTruncate: return Truncate(op.file, op.length);
   }
   return EINVAL;
 }
@@ -112,7 +115,7 @@ int FileRunner::Remove(FileId file) {
   Forget(file);
   int fd = -1;
   const bool is_open = Open(file, 0, &fd) == 0;
-  int error = unlinkat(directory_, FileName(file).c_str(), 0) == 0 || errno == ENOENT ? 0 : errno;
+  int error = unlinkat(directory_, NameOf(file).c_str(), 0) == 0 || errno == ENOENT ? 0 : errno;
   if (is_open && error == 0) error = Shrink(fd);
   if (is_open) Close(fd);
   return error;
@@ -185,6 +188,12 @@ int FileRunner::ZeroFill(const FileOp& op) {
   return 0;
 }
 
+int FileRunner::Truncate(FileId file, uint64_t size) {
+  int fd = -1;
+  if (const int error = Descriptor(file, &fd)) return error;
+  return ErrorOf(ftruncate(fd, static_cast<off_t>(size)));
+}
+
 // Where there is room from the start, the syncs of a file that grows hold up those of the log much less.
 int FileRunner::Create(FileId file, uint64_t likely_length) {
   Forget(file);
@@ -212,7 +221,7 @@ int FileRunner::Descriptor(FileId file, int* fd) {
 }
 
 int FileRunner::Open(FileId file, int flags, int* fd) {
-  const std::string name = FileName(file);
+  const std::string name = NameOf(file);
   for (;;) {
     *fd = openat(directory_, name.c_str(), access_ | O_CLOEXEC | flags, 0600);
     if (*fd >= 0) return 0;

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -15,12 +16,16 @@
 
 namespace bramah::net_real {
 
+// The names of files of the kind kNamed.
+using FileNames = std::map<FileId, std::string>;
+
 // What a lane carries out, borrowed: whoever asks keeps the operations, untouched, until the result is there. Their bytes are only
 // read, for the counts of Blobs belong to the asking thread.
 struct Batch {
   Lane lane = Lane::kLog;
   Ticket ticket = 0;
   absl::Span<const FileOp> ops;
+  const FileNames* names = nullptr;  // borrowed likewise; has each kNamed file of `ops`
 };
 
 struct BatchResult {
@@ -60,6 +65,7 @@ class FileRunner {
   static constexpr size_t kOpenFilesMax = 4;
   static constexpr size_t kReserveMax = kOpenFilesMax + 1;  // one file is opened before another is closed
 
+  std::string NameOf(FileId file) const { return file.kind == FileKind::kNamed ? names_->at(file) : FileName(file); }
   // All return 0 or an errno.
   int Execute(const FileOp& task, BatchResult& result);
   int Remove(FileId file);
@@ -69,6 +75,7 @@ class FileRunner {
   int Read(const FileOp& task, BatchResult& result);
   int Write(FileId file, std::string_view bytes, uint64_t offset);
   int ZeroFill(const FileOp& task);
+  int Truncate(FileId file, uint64_t size);
   int Create(FileId file, uint64_t likely_length);
   int Open(FileId file, int flags, int* fd);
   void Close(int fd);
@@ -79,6 +86,7 @@ class FileRunner {
   int directory_;
   Fault fault_;
   int access_;  // for open(2)
+  const FileNames* names_ = nullptr;  // of the batch that is carried out
   std::vector<OpenFile> open_;
   std::vector<int> reserve_;  // descriptors that are given up when a file needs one and the process has no other left
 };

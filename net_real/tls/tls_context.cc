@@ -135,6 +135,7 @@ std::optional<Problem> MakeTlsContext(const TlsTexts& texts, std::shared_ptr<SSL
                    "check its configuration, openssl.cnf or the file that OPENSSL_CONF names"};
   }
   SetRules(made.get());
+  if (texts.among_principals) SSL_CTX_set_purpose(made.get(), X509_PURPOSE_SSL_CLIENT);
   SSL_CTX_set_ex_data(made.get(), RulesIndex(), new PeerRules{std::move(self.cells), texts.revoked, texts.grace});
   SSL_CTX_use_certificate(made.get(), chain.found.front().get());
   for (size_t i = 1; i < chain.found.size(); ++i) SSL_CTX_add1_chain_cert(made.get(), chain.found[i].get());

@@ -28,6 +28,7 @@ struct TlsTexts {
   std::string trusted;            // certificates of CAs
   std::set<std::string> revoked = {};  // serial numbers, as SerialOf has them
   std::chrono::days grace{0};     // for so long the certificate of a replica is accepted although it has ended
+  bool among_principals = false;  // the dialled end is a principal too, whose certificate is valid only for TLS clients
 };
 
 // Creates `context` from the texts, or returns what is wrong with them.

@@ -214,7 +214,8 @@ std::optional<Problem> TlsDirectory::Load(const Texts& texts, TlsSetup* setup) c
     setup->trusted.push_back(AuthorityOf(authority.get()));
   setup->unused = KeepRevocations(setup);
   std::optional<Problem> problem =
-      MakeTlsContext({texts.self.text, texts.trusted.text, setup->revoked, owner_.grace}, &setup->context);
+      MakeTlsContext({texts.self.text, texts.trusted.text, setup->revoked, owner_.grace, owner_.among_principals},
+                     &setup->context);
   if (problem.has_value()) return problem;
   if (texts.self.open_to_others) setup->warning = "others can read the private key; chmod 600 it, and issue a new one";
   const int verdict = JudgeOwnCertificate(setup->context.get(), &setup->self);

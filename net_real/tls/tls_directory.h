@@ -68,6 +68,7 @@ class TlsDirectory {
     uint32_t replica = 0;         // its number, or kAnyReplica; 0: any principal, in any cell
     std::chrono::days grace{0};   // for so long certificates of replicas are accepted although they have ended, also its own
     bool proxy = false;           // instead of all that: a proxy
+    bool among_principals = false;  // as in TlsTexts
   };
 
   // Exit 78 if they are not good.

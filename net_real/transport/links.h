@@ -84,6 +84,8 @@ class Links final : private ConnectionOwner {
   void CloseAll();
 
   bool contains(ConnId conn) const { return links_.contains(conn); }
+  // The bytes that are queued for a peer. REQUIRES: contains(conn).
+  size_t unread(ConnId conn) const { return links_.at(conn).connection->unread(); }
   size_t size() const { return links_.size(); }
   const LinkCounters& counters() const { return counters_; }
   // Whether the message that the owner is being told is followed by another one that was read together with it.

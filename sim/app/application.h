@@ -17,6 +17,7 @@
 #include "core/client/client.h"
 #include "core/wire/wire.pb.h"
 #include "sim/app/resource.h"
+#include "sim/app/service.h"
 #include "sim/plan/plan.pb.h"
 
 namespace bramah::sim {
@@ -28,11 +29,6 @@ class Application {
     uint64_t session = 0;
     uint64_t nonce_high = 0;
     uint64_t nonce_low = 0;
-  };
-  // kSend: for the application of another client; kTell: what this one does, in words; kReport: how the service has broken its promise.
-  struct Message {
-    uint32_t to = 0;  // M of "cM"
-    std::string text;
   };
   // kOrdered: an operator's command has ended. kBackup: a member is to be asked for its state.
   struct Order {
@@ -48,9 +44,9 @@ class Application {
   };
   // What an input makes the application want; the world appends events for it.
   struct Wish {
-    enum Kind : uint8_t { kCall, kWake, kRequest, kSend, kTell, kReport, kOrdered, kBackup, kRepeat } kind;
+    enum Kind : uint8_t { kCall, kWake, kRequest, kOrdered, kBackup, kRepeat } kind;
     // kCall: slot of the call; kWake: tag to be handed to Woken; kRequest: number in requests(); kOrdered, kBackup: in orders();
-    // kRepeat: in operations(), of a loop whose round has ended; the others: in messages()
+    // kRepeat: in operations(), of a loop whose round has ended
     uint32_t id;
     Duration after = 0;   // kWake
   };
@@ -101,11 +97,12 @@ class Application {
   // The operation whose result is the answer `code` to this unanswered call; null if there is none.
   virtual const v1::Operation* OperationDecidedBy(CallId, v1::Code /*code*/) const { return nullptr; }
   virtual Token token() const { return {}; }
+  // Null unless it is a process of a user's service.
+  virtual Service* service() { return nullptr; }
   std::vector<Wish>& wishes() { return wishes_; }
   const std::vector<const v1::Operation*>& operations() const { return operations_; }
   // What was sent since the start of the process.
   const std::vector<ResourceRequest>& requests() const { return requests_; }
-  const std::vector<Message>& messages() const { return messages_; }
   const std::vector<Order>& orders() const { return orders_; }
 
   // ---- for the liveness phase
@@ -125,7 +122,6 @@ class Application {
   std::vector<const v1::Operation*> operations_;
   std::vector<Wish> wishes_;
   std::vector<ResourceRequest> requests_;
-  std::vector<Message> messages_;
   std::vector<Order> orders_;
 
  private:

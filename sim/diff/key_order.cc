@@ -16,7 +16,8 @@ constexpr auto kWrittenKeyOrder = std::to_array<std::string_view>(
     {"input",     "effect",     "event", "files",   "conn",        "hello",   "endpoint", "why",     "message",    "body",
      "after_log", "after_bulk", "timer", "name",    "at_local_ns", "lane",    "ticket",   "ops",     "op",         "error",
      "call",      "outcome",    "term",  "index",   "epoch",       "session", "seq",      "handle",  "generation", "replica",
-     "instance",  "reason",     "mode",  "command", "wait",        "code",    "time_ns",  "trusted", "detail"});
+     "instance",  "reason",     "mode",  "command", "wait",        "code",    "time_ns",  "trusted", "detail",
+     "from", "to", "request", "text"});
 
 size_t RankOfTraceKey(std::string_view key) {
   return static_cast<size_t>(std::find(kWrittenKeyOrder.begin(), kWrittenKeyOrder.end(), key) - kWrittenKeyOrder.begin());

@@ -39,6 +39,10 @@ RecentSteps::Link RecentSteps::LinkOf(const std::string& process, const nlohmann
   const std::string kind = field(part.contains("effect") ? "effect" : "input");
   if (kind == "arm" || kind == "timer") return {.key = key(process, " timer ", field("name"))};
   if (kind == "disk" || kind == "disk_failed") return {.key = key(process, " disk ", field("lane"), field("ticket"))};
+  if (kind == "service") {
+    const std::string peer = field("to") + field("from");
+    return peer.empty() ? Link() : Link{.key = key("service ", field("text")), .peer = peer, .is_message = true};
+  }
   const std::string conn = field("conn");
   const auto peers = peers_.find(process);
   const bool is_up = peers != peers_.end() && peers->second.contains(conn);

@@ -67,6 +67,12 @@ std::optional<DiskError> Disk::Apply(const FileOp& op, std::vector<Blob>* reads)
       if (inode == nullptr) return DiskError::kReadIo;
       reads->push_back(Read(*inode, op.offset, op.length));
       return std::nullopt;
+    case FileOp::kTruncate:
+      if (inode == nullptr) return DiskError::kWriteIo;
+      // A power failure may bring back what is cut off, so that is overwritten like any other data.
+      if (op.length < inode->size) Write(*inode, op.length, std::string(inode->size - op.length, '\0'));
+      inode->size = op.length;
+      return std::nullopt;
   }
   return DiskError::kWriteIo;
 }
@@ -88,7 +94,7 @@ bool Disk::Grows(const FileOp& op) const {
   const Inode* inode = Find(op.file);
   const uint64_t size = inode == nullptr ? 0 : inode->size;
   if (op.kind == FileOp::kWrite) return op.offset + op.bytes.size() > size;
-  return op.kind == FileOp::kZeroFill && op.offset + op.length > size;
+  return (op.kind == FileOp::kZeroFill || op.kind == FileOp::kTruncate) && op.offset + op.length > size;
 }
 
 uint64_t Disk::BytesAfter(const FileOp& op) const {
@@ -238,6 +244,7 @@ std::optional<std::string> Disk::Durable(FileId file) const {
 // written just before: nobody can tell a bit that flips there from the rest of it.
 void Disk::TearBlock(Inode& inode, uint64_t first, uint64_t sectors, uint64_t draw) {
   const uint64_t end = std::min(first + sectors, (inode.size + kSectorBytes - 1) / kSectorBytes);
+  if (end <= first) return;  // A kTruncate has cut the block off.
   if (inode.sectors.size() < end) inode.sectors.resize(end);
   const uint64_t whole = Below(Scramble(draw), sectors * kSectorBytes / 8) * 8;
   for (uint64_t i = whole; i < (end - first) * kSectorBytes; i += 8) {
@@ -263,7 +270,12 @@ void Disk::CrashInode(Inode& inode, FileId file, const CrashRules& rules, CrashD
     if (loss == Loss::kTorn) TearBlock(inode, first, sectors, draw);  // the same for each sector of the block
   }
   const uint64_t draw = Draw(rules.seed, Stream::kCrashSector, rules.entity, FoldHash(crash, UINT64_MAX));
-  if (inode.size != inode.durable_size && DrawLoss(draw, rules) != Loss::kKept) Truncate(inode, inode.durable_size);
+  if (inode.size != inode.durable_size && DrawLoss(draw, rules) != Loss::kKept) {
+    // A service appends to its files, and write-back may have got anywhere. A replica's log has its size from the start.
+    const bool has_grown = file.kind == FileKind::kNamed && inode.size > inode.durable_size && Chance(Scramble(draw), 500'000);
+    Truncate(inode, inode.durable_size + (has_grown ? Below(Scramble(~draw), inode.size - inode.durable_size) : 0));
+  }
+  if (file.kind == FileKind::kNamed) Truncate(inode, inode.size);  // Sectors behind a kTruncate may have come back.
   inode.durable_size = inode.size;
   inode.dirty.clear();
   inode.dropped.clear();

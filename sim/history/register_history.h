@@ -27,6 +27,8 @@ class RegisterHistory {
   // The call has returned. `read` is the value that it returned, unless it is a write.
   void Answered(uint64_t question, std::optional<std::string_view> read = std::nullopt);
 
+  // Returns how many calls have begun.
+  uint64_t size() const { return questions_.size(); }
   HistoryVerdict Judge() const;
 
  private:

@@ -18,18 +18,32 @@ class InjectionLister : public Observer {
   explicit InjectionLister(std::vector<Injection>* list) : list_(list) {}
 
   void Attached(const World& world) override { world_ = &world; }
-  void Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects&) override {
+  void Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects&) override { AddStep(at, process); }
+  void ServiceStepped(Time at, ProcessId process, const ServiceStep& step) override {
+    if (!world_->plan().service_steps()) return;
+    const size_t first = list_->size();
+    AddStep(at, process);
+    if (step.effects.empty()) return;
+    // A response that leaves too early does its harm only if the crash lets it leave.
+    for (size_t i = first, end = list_->size(); i < end; ++i) {
+      Injection later = (*list_)[i];
+      later.after_effects = true;
+      if (later.fault == StepFault::kCrash || later.fault == StepFault::kPowerLoss) list_->push_back(later);
+    }
+  }
+
+ private:
+  void AddStep(Time at, ProcessId process) {
     if (at >= world_->plan().duration_ns() || world_->IsStranger(process)) return;
     const uint32_t step = ++steps_[process];
     for (size_t number = 0; number < kStepFaultNames.size(); ++number) {
       const auto fault = static_cast<StepFault>(number);
       if (fault >= StepFault::kIsolate && world_->processes() == 1) break;  // there is no link
-      if (fault != StepFault::kPowerLoss || world_->IsReplica(process))
-        list_->push_back({fault, world_->NameOf(process), step, at});
+      const bool has_files = world_->IsReplica(process) || !world_->DiskOf(process).List().empty();
+      if (fault != StepFault::kPowerLoss || has_files) list_->push_back({fault, world_->NameOf(process), step, at});
     }
   }
 
- private:
   std::vector<Injection>* list_;
   const World* world_ = nullptr;
   std::map<ProcessId, uint32_t> steps_;
@@ -89,7 +103,7 @@ v1::Fault::Kind PlannedKind(StepFault fault) {
 }  // namespace
 
 std::string Injection::Text() const {
-  return absl::StrCat(fault_name(), " at step ", step, " of ", process, " (", TimeText(at), ")");
+  return absl::StrCat(fault_name(), after_effects ? " after step " : " at step ", step, " of ", process, " (", TimeText(at), ")");
 }
 
 Baseline RunBaseline(const v1::Plan& plan, RunOptions options) {
@@ -116,7 +130,7 @@ v1::Plan WithInjection(const v1::Plan& plan, const Injection& injection, Duratio
   v1::Fault& fault = *changed.add_fault();
   fault.set_kind(PlannedKind(injection.fault));
   fault.set_for_ns(length);
-  fault.set_between_effects(true);
+  fault.set_between_effects(!injection.after_effects);
   fault.mutable_on()->set_step(true);
   fault.mutable_on()->set_process(injection.process);
   fault.mutable_on()->set_ordinal(injection.step);

@@ -22,6 +22,7 @@ struct Injection {
   std::string process;
   uint32_t step = 0;  // of that process, from 1
   Time at = 0;        // of that step
+  bool after_effects = false;  // A crash waits until all effects of the step are carried out, instead of a drawn number of them.
 
   const char* fault_name() const { return kStepFaultNames[static_cast<size_t>(fault)]; }
   // "pause at step 7 of c1 (3.001s)"
@@ -33,7 +34,8 @@ struct Baseline {
   std::vector<Injection> injections;  // in the order of the steps
 };
 
-// Runs `plan` as it is, and lists each fault for each step before the plan's duration. Clients have no disk, and no power loss.
+// Runs `plan` as it is, and lists each fault for each step before the plan's duration. A client without files has no power
+// loss. The steps of a service are among them only with Plan.service_steps.
 Baseline RunBaseline(const v1::Plan& plan, RunOptions options);
 
 // A fault of this length outlasts a session, also across a failover.

@@ -14,9 +14,10 @@ constexpr int kFamilyDrawsMax = 100;
 // Few of the default swarm's plans have no operator.
 constexpr int kSwarmFamilyDrawsMax = 2'000;
 
-// A drawn fault without a process strikes the replica whose event triggers it.
-bool IsPowerLoss(const v1::Fault& fault) {
-  return fault.kind() == v1::Fault::CRASH_MACHINE && (fault.process().empty() || !fault.process(0).starts_with('c'));
+// A drawn fault without a process strikes the process whose event triggers it. Of the clients, only a service has disks.
+bool IsPowerLoss(const v1::Plan& plan, const v1::Fault& fault) {
+  if (fault.kind() != v1::Fault::CRASH_MACHINE) return false;
+  return plan.service_steps() || fault.process().empty() || !fault.process(0).starts_with('c');
 }
 
 // A replica finds a flipped bit only when it restarts.
@@ -35,8 +36,8 @@ void RemoveFamilies(uint32_t families, v1::Plan& plan) {
   // Only a power loss tears writes, so it stays with the faults of disks.
   const bool keeps_disks = (families & Family::kDisks) == 0;
   if (keeps_disks && (families & Family::kCrashes) != 0) RestartRottenByPowerLoss(plan);
-  const auto is_removed = [families, keeps_disks](const v1::Fault& fault) {
-    if (keeps_disks && IsPowerLoss(fault)) return false;
+  const auto is_removed = [&plan, families, keeps_disks](const v1::Fault& fault) {
+    if (keeps_disks && IsPowerLoss(plan, fault)) return false;
     // A foreign cell exists only while links lead to it.
     const bool of_stranger = !fault.process().empty() && fault.process(0).starts_with('s');
     return ((FamilyOfFault(fault.kind()) | (of_stranger ? Family::kPartitions : 0)) & families) != 0;
@@ -54,6 +55,7 @@ void RemoveFamilies(uint32_t families, v1::Plan& plan) {
   if ((families & Family::kDisks) != 0) {
     plan.mutable_disk()->clear_lost_ppm();
     plan.mutable_disk()->clear_torn_ppm();
+    plan.mutable_disk()->clear_service_torn_ppm();
   }
   if ((families & Family::kOperators) != 0) plan.clear_maintenance();
 }

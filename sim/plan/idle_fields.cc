@@ -112,6 +112,7 @@ void AddIdleFieldsOfLoad(const Load& load, const IdleFieldList& idle) {
 void AddIdleFields(const v1::Plan& plan, const v1::Operation& operation, const IdleFieldList& idle) {
   AddIdleFieldsOfLoad(operation, idle);
   idle.Add(!operation.path().empty(), "path", NamesNode(operation.kind()), "a kind that uses a node");
+  idle.Add(operation.has_request(), "request", operation.kind() == v1::Operation::ASK, "the kind ASK");
   const auto runs_there = [&operation](const v1::Program& program) { return program.client() == operation.client(); };
   const bool is_for_actor = operation.kind() != v1::Operation::ASK && !IsOfZooKeeper(operation.kind());
   idle.Add(is_for_actor, "kind", absl::c_none_of(plan.program(), runs_there), "a client that runs no program");

@@ -57,6 +57,7 @@ struct PlanOptions {
   uint32_t service_asked = 0;
   Duration service_every = kSecond;  // mean time between two questions, whoever is asked
   uint32_t service_cells = 1;        // that the service uses
+  std::vector<std::string> service_marks = {};  // that it declares
   Duration duration = 60 * kSecond;  // the swarm shortens some plans of this default duration, and keeps any other
   bool exact_duration = false;       // it keeps the default too
   bool clocks_lie = false;  // whatever the profile: clocks beyond their bound, and what needs it is not checked
@@ -79,6 +80,8 @@ std::vector<std::string> LeftOutBy(const PlanOptions& options);
 // All profiles, the swarm ("") first; and their names with a one-line description each.
 std::vector<std::string> ProfileNames();
 std::string DescribeProfiles();
+// The same lines for the profiles that only a service has.
+std::string DescribeServiceProfiles();
 
 // The time before which the operations of a workload begin.
 inline Time EndOf(const v1::Plan& plan, const v1::Workload& workload) {

@@ -45,6 +45,8 @@ enum class Stream : uint64_t {
   kVolumes = 79,      // entity: see disk_plan.cc
   kRegions = 80,      // whether a plan has regions, and their delays
   kSaturation = 81,   // the situation of a saturated cell
+  kService = 82,      // entity: see service_plan.cc
+  kRequests = 83,     // entity: position of a request to a service
   // ---- while a plan runs
   kBoot = 20,         // entity: process, ordinal: boot
   kFate = 21,         // entity: link, ordinal: hash of the bytes and how often they were seen
@@ -68,6 +70,7 @@ enum class Stream : uint64_t {
   kBitFlip = 90,      // entity: process, ordinal: the fault's amount
   kSuperLogin = 62,   // whether ZooKeeper clients can log in as a superuser
   kLoop = 63,         // entity: client << 32 | operation, ordinal: time of the round
+  kBacklog = 92,      // entity: pause << 32 | process, ordinal: source
   kCopies = 91,       // entity: time of a look
 };
 

@@ -17,6 +17,8 @@ std::optional<ProbeId> ProbeNamed(std::string_view name) {
 }
 
 std::optional<MessageKind> MessageNamed(std::string_view name) {
+  // A service's messages are no frames in the simulator; the mark @sent stands for them.
+  if (name == KindName(MessageKind::kServiceMessage)) return std::nullopt;
 #define BRAMAH_FIND_KIND(Type, number) \
   if (name == #Type) return MessageKind::k##Type;
   BRAMAH_MESSAGES(BRAMAH_FIND_KIND)
@@ -48,8 +50,10 @@ std::vector<std::string> ProbeNames() {
 
 std::vector<std::string> MessageNames() {
 #define BRAMAH_NAME_KIND(Type, number) #Type,
-  return {BRAMAH_MESSAGES(BRAMAH_NAME_KIND)};
+  std::vector<std::string> names = {BRAMAH_MESSAGES(BRAMAH_NAME_KIND)};
 #undef BRAMAH_NAME_KIND
+  std::erase(names, KindName(MessageKind::kServiceMessage));
+  return names;
 }
 
 }  // namespace bramah::sim

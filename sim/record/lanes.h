@@ -15,11 +15,13 @@ namespace bramah::sim {
 struct LaneKey {
   // In the order in which the lanes of one path or process are shown.
   enum Kind : uint8_t {
-    kDelay, kGrant, kBelief, kRequests, kCalls, kRole, kLeaderLease, kLog, kClientLease, kSession, kClock, kFaults
+    kDelay, kGrant, kBelief, kRequests, kCalls, kRole, kLeaderLease, kLog, kServiceState, kClientLease, kSession, kClock,
+    kFaults
   };
   std::string path;      // of kDelay, kGrant, kBelief, kRequests and kCalls
   uint32_t process = 0;  // not of kDelay
   Kind kind = kRole;
+  std::string name = {};  // of kServiceState: the key
   friend bool operator==(const LaneKey&, const LaneKey&) = default;
   friend std::strong_ordering operator<=>(const LaneKey&, const LaneKey&) = default;
 };

@@ -10,6 +10,7 @@
 #include "sim/record/focus.h"
 #include "sim/record/outage_recorder.h"
 #include "sim/record/replica_recorder.h"
+#include "sim/record/service_recorder.h"
 #include "sim/record/step_recorder.h"
 #include "sim/trace/plan_narrator.h"
 
@@ -25,9 +26,10 @@ void RecordInto(const v1::Plan& plan, RunOptions options, Recording& recording) 
   CellRecorder cell(&recording);
   FaultRecorder faults(&recording);
   CallRecorder calls(&recording);
+  ServiceRecorder services(&recording);
   OutageRecorder outage(&recording.outage);
   // The steps come first: the others use their number. The caller's observers come last, because they may end the run.
-  options.observers.insert(options.observers.begin(), {&steps, &replicas, &clients, &cell, &faults, &calls, &outage});
+  options.observers.insert(options.observers.begin(), {&steps, &replicas, &clients, &cell, &faults, &calls, &services, &outage});
   options.timeline = [&recording](Time at, const std::string& line) { recording.story.push_back({at, line}); };
   recording.result = RunPlan(plan, options);
   // The page explains an expected violation like any other.

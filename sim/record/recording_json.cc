@@ -60,8 +60,8 @@ Lanes WithCalls(const Recording& recording) {
   return lanes;
 }
 
-std::string LabelOf(LaneKey::Kind kind, const std::string& process) {
-  switch (kind) {
+std::string LabelOf(const LaneKey& key, const std::string& process) {
+  switch (key.kind) {
     case LaneKey::kDelay: return "lock-delay";
     case LaneKey::kGrant: return process + " according to the cell";
     case LaneKey::kBelief: return process + " according to itself";
@@ -70,6 +70,7 @@ std::string LabelOf(LaneKey::Kind kind, const std::string& process) {
     case LaneKey::kRole: return "role";
     case LaneKey::kLeaderLease: return "leader lease";
     case LaneKey::kLog: return "end of its log";
+    case LaneKey::kServiceState: return key.name;
     case LaneKey::kClientLease: return "its own lease";
     case LaneKey::kSession: return "its session at the cell";
     case LaneKey::kClock: return "clock";
@@ -116,7 +117,7 @@ ordered_json LanesJson(const Recording& recording, size_t items_max, ordered_jso
                         : key.path.empty()  ? 3
                                             : 4;
     ranked[rank].push_back({{"group", key.path.empty() ? process : key.path},
-                            {"label", LabelOf(key.kind, process)},
+                            {"label", LabelOf(key, process)},
                             {"process", process},
                             {"path", key.path},
                             {"calls", is_calls && !involved && !(recording.of_service && !key.path.empty())},

@@ -24,18 +24,31 @@ void StepRecorder::Stepping(ProcessId process, const Node&, const Input& input) 
   recording_.unfinished = UnfinishedStep{world_->now(), process, InputName(input), CauseOfStep(process, input)};
 }
 
-void StepRecorder::Stepped(Time at, ProcessId process, const Node&, const Input& input, const Effects& effects) {
+void StepRecorder::ServiceStepping(ProcessId process, const ServiceInput& input) {
+  recording_.unfinished = UnfinishedStep{world_->now(), process, InputName(input), CauseOfStep(process, input)};
+}
+
+void StepRecorder::FinishStep(absl::FunctionRef<StepText()> describe) {
+  const UnfinishedStep begun = std::exchange(recording_.unfinished, std::nullopt).value();
   const uint32_t step = static_cast<uint32_t>(recording_.steps.size());
-  recording_.unfinished.reset();
-  const auto [name, is_new] = inputs_.try_emplace(InputName(input), static_cast<uint32_t>(inputs_.size()));
+  const auto [name, is_new] = inputs_.try_emplace(begun.input, static_cast<uint32_t>(inputs_.size()));
   if (is_new) recording_.inputs.push_back(name->first);
-  recording_.steps.push_back({at, process, name->second});
-  if (recording_.IsDetailed(step)) {
-    StepText text = DescribeStep(input, effects);
-    text.input = ReadableText(text.input);
-    for (std::string& effect : text.effects) effect = ReadableText(effect);
-    recording_.details.push_back({std::move(text), CauseOfStep(process, input), {}});
-  }
+  recording_.steps.push_back({begun.at, begun.process, name->second});
+  causes_[begun.process].latest = step;
+  if (!recording_.IsDetailed(step)) return;
+  StepText text = describe();
+  text.input = ReadableText(text.input);
+  for (std::string& effect : text.effects) effect = ReadableText(effect);
+  recording_.details.push_back({std::move(text), begun.cause, {}});
+}
+
+void StepRecorder::ServiceStepped(Time, ProcessId, const ServiceStep& step) {
+  FinishStep([&step] { return DescribeStep(step); });
+}
+
+void StepRecorder::Stepped(Time, ProcessId process, const Node&, const Input& input, const Effects& effects) {
+  FinishStep([&] { return DescribeStep(input, effects); });
+  const uint32_t step = causes_[process].latest;
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op == Effects::Op::kArm) causes_[process].timers[static_cast<size_t>(effects.timer(ref).timer)] = step;
     if (ref.op == Effects::Op::kDisk) causes_[process].disks[static_cast<size_t>(effects.disk(ref).lane)] = step;
@@ -48,6 +61,11 @@ uint32_t StepRecorder::CauseOfStep(ProcessId process, const Input& input) const 
   if (const auto* done = std::get_if<DiskDone>(&input)) return causes_[process].disks[static_cast<size_t>(done->lane)];
   if (const auto* failed = std::get_if<DiskFailed>(&input)) return causes_[process].disks[static_cast<size_t>(failed->lane)];
   return kNoStep;
+}
+
+uint32_t StepRecorder::CauseOfStep(ProcessId process, const ServiceInput& input) const {
+  if (input.kind == ServiceInput::kMessage) return senders_[delivered_];
+  return input.kind == ServiceInput::kCallback ? causes_[process].latest : kNoStep;
 }
 
 void StepRecorder::EffectsCut(Time, ProcessId, size_t carried_out) {

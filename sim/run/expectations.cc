@@ -31,7 +31,7 @@ std::string TimesText(uint64_t count) { return count == 1 ? "once" : absl::StrCa
 
 // Returns a text such as "BecameLeader at r3 from 5s until 6s".
 std::string ExpectedEventText(const v1::Expectation& expect) {
-  return absl::StrCat(expect.event(), expect.probe(), expect.process().empty() ? "" : " at " + expect.process(),
+  return absl::StrCat(expect.event(), expect.probe(), expect.mark(), expect.process().empty() ? "" : " at " + expect.process(),
                       expect.since_ns() == 0 ? "" : " from " + TimeText(expect.since_ns()),
                       expect.until_ns() == 0 ? "" : " until " + TimeText(expect.until_ns()));
 }
@@ -126,10 +126,8 @@ void Expectations::CheckState(uint32_t number) {
   if (!why.empty()) Fail(world_->now(), absl::StrCat("the plan expects ", text, ", but ", why));
 }
 
-void Expectations::Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects& effects) {
-  if (world_->IsStranger(process)) return;
-  const std::string& name = world_->NameOf(process);
-  for (const auto& [what, after] : triggers_.Count(at, name, &effects, effects.probes())) {
+void Expectations::CheckStates(Time at, const std::vector<Triggers::Fired>& fired) {
+  for (const auto& [what, after] : fired) {
     const uint32_t number = what.a;
     if (after == 0) {
       CheckState(number);
@@ -137,6 +135,21 @@ void Expectations::Stepped(Time at, ProcessId process, const Node&, const Input&
       looks_.emplace(at + after, number);
     }
   }
+}
+
+void Expectations::ServiceStepped(Time at, ProcessId process, const ServiceStep&) {
+  if (plan_.service_steps()) CheckStates(at, triggers_.Count(at, world_->NameOf(process), {.step = true}));
+}
+
+void Expectations::Marked(Time at, ProcessId process, std::string_view mark) {
+  CheckStates(at, triggers_.Count(at, world_->NameOf(process), {.mark = mark}));
+  Count(at, world_->NameOf(process), mark, /*is_mark=*/true);
+}
+
+void Expectations::Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects& effects) {
+  if (world_->IsStranger(process)) return;
+  const std::string& name = world_->NameOf(process);
+  CheckStates(at, triggers_.Count(at, name, &effects, effects.probes()));
   for (const CoreEvent& event : effects.events()) Count(at, name, EventName(event.kind));
   for (const ProbeId probe : probes_) {
     if (effects.probes().Reached(probe)) Count(at, name, ProbeName(probe));
@@ -148,10 +161,10 @@ void Expectations::Requested(Time at, const ResourceRequest&, bool accepted) {
   if (!accepted) Count(at, "the resource", ProbeName(PROBE(kFencedOff)));
 }
 
-void Expectations::Count(Time at, const std::string& process, std::string_view name) {
+void Expectations::Count(Time at, const std::string& process, std::string_view name, bool is_mark) {
   for (size_t number = 0; number < occurrences_.size(); ++number) {
     const v1::Expectation& expect = plan_.expect(static_cast<int>(number));
-    if (name != expect.event() && name != expect.probe()) continue;
+    if (is_mark ? name != expect.mark() : name != expect.event() && name != expect.probe()) continue;
     if (at < expect.since_ns() || (expect.until_ns() != 0 && at > expect.until_ns())) continue;
     if (!expect.process().empty() && expect.process() != process) continue;
     ++occurrences_[number];
@@ -185,7 +198,7 @@ void Expectations::CheckAtEnd(uint32_t number, const RunResult& result) {
   const bool period_outlasts_run = std::max(expect.since_ns(), expect.until_ns()) > result.simulated;
   if (period_outlasts_run && FewestExpected(expect) == 0) {
     Fail(result.simulated, absl::StrCat("the plan limits ", ExpectedEventText(expect), ", but the run ends too early to tell"));
-  } else if (!expect.event().empty() || !expect.probe().empty()) {
+  } else if (!expect.event().empty() || !expect.probe().empty() || !expect.mark().empty()) {
     if (count >= FewestExpected(expect) || IsReachedAnywhere(expect, result)) return;
     const Time period_end = expect.until_ns() == 0 ? result.simulated : std::min<Time>(expect.until_ns(), result.simulated);
     const std::string found = count == 0 ? "never occurs" : "occurs " + TimesText(count);

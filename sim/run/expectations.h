@@ -35,6 +35,8 @@ class Expectations : public Observer {
 
   void Attached(const World& world) override { world_ = &world; }
   void Stepped(Time at, ProcessId process, const Node&, const Input&, const Effects& effects) override;
+  void ServiceStepped(Time at, ProcessId process, const ServiceStep&) override;
+  void Marked(Time at, ProcessId process, std::string_view mark) override;
   void Answered(Time at, ProcessId process, CallId call, const v1::Outcome& outcome) override;
   void Requested(Time at, const ResourceRequest&, bool accepted) override;
   void Ordered(Time at, ProcessId, const Application::Order& order) override;
@@ -48,8 +50,10 @@ class Expectations : public Observer {
 
   // Records an unmet expectation, unless an earlier one is recorded.
   void Fail(Time at, const std::string& why);
-  // Counts an occurrence of the event or probe `name`, and fails each expectation that allows no more of them.
-  void Count(Time at, const std::string& process, std::string_view name);
+  // Counts an occurrence of the event, probe or mark `name`, and fails each expectation that allows no more of them.
+  void Count(Time at, const std::string& process, std::string_view name, bool is_mark = false);
+  // Evaluates the conditions of these triggers, now or after their delays.
+  void CheckStates(Time at, const std::vector<Triggers::Fired>& fired);
   // Evaluates a condition on the present state of the world.
   void CheckState(uint32_t number);
   // Checks the result of an operation, if the plan expects one for it. `operation` may be null.

@@ -29,6 +29,7 @@
 #include "sim/trace/event_text.h"
 #include "sim/trace/narrator.h"
 #include "sim/trace/plan_narrator.h"
+#include "sim/trace/service_figures.h"
 #include "sim/trace/trace.h"
 #include "sim/trace/traffic.h"
 #include "sim/world/world.h"
@@ -55,6 +56,7 @@ class Run : public Observer {
         liveness_(world_, operator_, suite_.grants(), suite_.reporter(), [this](Time until) { return AdvanceTo(until); }),
         outcome_(plan, options),
         traffic_(outcome_.period()),
+        service_figures_(outcome_.period()),
         expectations_(plan) {
     const auto record = [this](const cell::Cell& cell, const v1::Command& command) {
       programs_->Observe(number_, cell, command);
@@ -64,6 +66,7 @@ class Run : public Observer {
     world_.AddObserver(&liveness_);
     world_.AddObserver(&outcome_);
     world_.AddObserver(&traffic_);
+    if (options.application != nullptr) world_.AddObserver(&service_figures_);
     if (!expectations_.empty()) world_.AddObserver(&expectations_);
     world_.SpareDisksIf([this](ProcessId process) { return CanSpareDisk(world_, process); });
     world_.OperateWith([this](const v1::Fault& fault, ProcessId replica) { operator_.Act(fault, replica); },
@@ -92,6 +95,9 @@ class Run : public Observer {
 
   void Stepped(Time at, ProcessId process, const Node&, const Input& input, const Effects& effects) override {
     trace_.Add(at, world_.NameOf(process), input, effects);
+  }
+  void ServiceStepped(Time at, ProcessId process, const ServiceStep& step) override {
+    trace_.Add(at, world_.NameOf(process), step);
   }
   void Ended(Time) override { trace_.Finish(/*whole=*/!group_.stopped()); }
 
@@ -147,6 +153,7 @@ class Run : public Observer {
   LivenessPhase liveness_;
   Outcome outcome_;
   Traffic traffic_;
+  ServiceFigures service_figures_;
   Expectations expectations_;
 };
 
@@ -250,6 +257,8 @@ RunResult Run::Execute() {
   outcome_.Finish(result);
   outcome_.AddTo(result.measures, result.simulated);
   traffic_.AddTo(result.measures);
+  service_figures_.AddTo(result.measures);
+  result.marks.assign(service_figures_.marks().begin(), service_figures_.marks().end());
   if (!absl::c_linear_search(options_.ignored, "plan.expectation")) expectations_.Finish(result);
   return result;
 }

@@ -39,6 +39,7 @@ struct RunOptions {
   bool timeline_has_calls = false;  // and one for each call and its response
   // What runs at the clients; null: the simulator's own, which carries out the plan.
   MakeApplication application;
+  std::vector<std::string> marks = {};  // that the service of `application` declares
   // With Plan.other_cells: what runs at a client of cell number `cell`, from 1, as a part of the same process as `first`.
   std::function<std::unique_ptr<Application>(uint32_t cell, Application& first)> application_elsewhere;
   // At the end of the run: how they have broken their promise; empty: they have not. Null: nobody judges them.
@@ -79,6 +80,7 @@ struct RunResult {
   uint64_t elections = 0;
   uint64_t sessions_closed = 0;       // native and ZooKeeper sessions that a master began to close
   Measures measures;                  // of the first cell
+  std::vector<std::string> marks;     // the declared ones that a service has passed, sorted
   std::vector<std::string> weakened;  // what had less than its written effect: "FAULT_KIND why", or "what else: why"
   std::vector<std::string> ignored;   // as in RunOptions
   std::optional<Violation> expected;  // the violation that ended the run, as its plan expects; the verdict is then kOk

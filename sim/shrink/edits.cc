@@ -32,7 +32,7 @@ constexpr std::string_view kFieldsThatStay[] = {
     "Fault.process",        "Fault.from",           "Fault.to",          "Fault.input",
     "Operation.kind",       "Operation.client",     "Operation.path",    "Fault.at_ns",
     "Operation.at_ns",      "Program.kind",         "Program.client",    "Region.name",
-    "Region.process",
+    "Region.process",       "Operation.request",    "Plan.needs_service",
 };
 
 template <class T>

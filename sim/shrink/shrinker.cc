@@ -182,7 +182,8 @@ void Shrinker::DropGroups() {
 }
 
 void Shrinker::DropClients() {
-  if (options_.keep_clients) return;
+  // The number of a service's process is its role, and the others count on it.
+  if (options_.keep_clients || options_.run.application != nullptr) return;
   const v1::Plan all = best_;
   Drop(static_cast<int>(all.clients()), [&](const std::vector<int>& kept) {
     std::vector<uint32_t> numbers;

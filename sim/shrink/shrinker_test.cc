@@ -336,12 +336,12 @@ TEST(EditsTest, EveryFieldOfTheSchemaGoesButThoseThatAreNamedHere) {
   SetEveryField(plan);
   for (const Edit& edit : DetailEdits(plan)) edit(plan);
   EXPECT_EQ(SetFieldsOf(plan.fault(0)), "kind process from to for_ns input");
-  EXPECT_EQ(SetFieldsOf(plan.operation(0)), "kind client path");
+  EXPECT_EQ(SetFieldsOf(plan.operation(0)), "kind client path request");
   EXPECT_EQ(SetFieldsOf(plan.program(0)), "kind client");
   for (const Edit& edit : SettingEdits(plan, /*knobs=*/true)) edit(plan);
   for (const auto* list : ListsOfPlan()) plan = KeepItems(plan, *list, {});
   EXPECT_EQ(SetFieldsOf(KeepReplicas(plan, {1})),
-            "version comment seed duration_ns replicas clients network disk expect_checker trace_hash full_strength");
+            "version comment seed duration_ns replicas clients network disk expect_checker trace_hash full_strength needs_service");
   EXPECT_EQ(SetFieldsOf(plan.network()), "delay_min_ns delay_max_ns");
   EXPECT_EQ(SetFieldsOf(plan.disk()), "write_min_ns write_max_ns sync_min_ns sync_max_ns");
 }

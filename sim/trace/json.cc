@@ -131,6 +131,37 @@ Json EffectJson(const Effects& effects, Effects::Ref ref) {
   return {};
 }
 
+const char* ServiceInputWord(ServiceInput::Kind kind) {
+  static constexpr const char* kWords[] = {"start", "message", "timer", "request", "disk", "callback"};
+  return kWords[kind];
+}
+
+// A request's number is a string, because many readers of JSON would round it.
+Json ServiceInputJson(const ServiceInput& input) {
+  Json json = {{"input", "service"}, {"name", ServiceInputWord(input.kind)}};
+  if (input.kind == ServiceInput::kMessage) json["from"] = absl::StrCat("c", input.number);
+  if (input.kind == ServiceInput::kRequest) json["request"] = absl::StrCat(input.number);
+  if (input.kind == ServiceInput::kMessage || input.kind == ServiceInput::kDisk) json["text"] = ServiceText(input.text);
+  return json;
+}
+
+Json ServiceEffectJson(const ServiceEffect& effect) {
+  static constexpr const char* kWords[] = {"send", "disk", "mark", "tell", "broken"};
+  Json json = {{"effect", "service"}, {"name", kWords[effect.kind]}};
+  if (effect.kind == ServiceEffect::kSend) json["to"] = absl::StrCat("c", effect.to);
+  json["text"] = ServiceText(effect.text);
+  return json;
+}
+
+std::string StepLine(uint64_t number, Time at, std::string_view process, const Json& input, Json effects) {
+  Json json = {{"at_ns", at}, {"process", std::string(process)}};
+  json.update(input);
+  json["effects"] = std::move(effects);
+  json["step"] = number;
+  // Contents may hold any bytes; what is not UTF-8 is replaced, so that every line is valid JSON.
+  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
 }  // namespace
 
 const char* TimerName(TimerId timer) {
@@ -146,6 +177,14 @@ StepText DescribeStep(const Input& input, const Effects& effects) {
   for (Effects::Ref ref : effects.ops()) text.effects.push_back(Shortened(PartText(EffectJson(effects, ref))));
   return text;
 }
+
+StepText DescribeStep(const ServiceStep& step) {
+  StepText text{Shortened(PartText(ServiceInputJson(step.input))), {}};
+  for (const ServiceEffect& effect : step.effects) text.effects.push_back(Shortened(PartText(ServiceEffectJson(effect))));
+  return text;
+}
+
+std::string InputName(const ServiceInput& input) { return absl::StrCat("service ", ServiceInputWord(input.kind)); }
 
 std::string InputName(const Input& input) {
   static constexpr const char* kNames[] = {"boot", "connected",   "disconnected", "writable", "",        "",
@@ -169,15 +208,21 @@ void TraceWriter::Begin(const v1::Plan& plan, const std::string& version) {
 }
 
 void TraceWriter::Add(Time at, std::string_view process, const Input& input, const Effects& effects) {
-  if (steps_ > 0) write_(latest_);
-  Json json = {{"at_ns", at}, {"process", std::string(process)}};
-  json.update(std::visit(InputJson(), input));
   Json list = Json::array();
   for (Effects::Ref ref : effects.ops()) list.push_back(EffectJson(effects, ref));
-  json["effects"] = list;
-  json["step"] = ++steps_;
-  // Contents may hold any bytes; what is not UTF-8 is replaced, so that every line is valid JSON.
-  latest_ = json.dump(-1, ' ', false, Json::error_handler_t::replace);
+  AddLine(StepLine(steps_ + 1, at, process, std::visit(InputJson(), input), std::move(list)));
+}
+
+void TraceWriter::Add(Time at, std::string_view process, const ServiceStep& step) {
+  Json list = Json::array();
+  for (const ServiceEffect& effect : step.effects) list.push_back(ServiceEffectJson(effect));
+  AddLine(StepLine(steps_ + 1, at, process, ServiceInputJson(step.input), std::move(list)));
+}
+
+void TraceWriter::AddLine(std::string line) {
+  if (steps_ > 0) write_(latest_);
+  ++steps_;
+  latest_ = std::move(line);
 }
 
 void TraceWriter::Finish(bool whole) {

@@ -54,6 +54,11 @@ std::string TargetsText(const World& world, const std::vector<ProcessId>& proces
   return !region.empty() && regions.ProcessesIn(region) == processes ? absl::StrCat(region, " (", names, ")") : names;
 }
 
+std::string ServiceMessageText(const std::string& message) {
+  const bool is_text = std::all_of(message.begin(), message.end(), absl::ascii_isprint);
+  return is_text ? message : absl::StrCat(message.size(), " bytes");
+}
+
 }  // namespace
 
 std::string NamesText(const World& world, const std::vector<ProcessId>& processes) {
@@ -182,9 +187,24 @@ void Narrator::Ordered(Time at, ProcessId process, const Application::Order& ord
 void Narrator::ServiceDid(Time at, ProcessId process, const std::string& what) { TellOf(at, process, what); }
 
 void Narrator::ServiceSent(Time at, MessageId, ProcessId from, ProcessId to, const std::string& message) {
-  const bool is_text = std::all_of(message.begin(), message.end(), absl::ascii_isprint);
-  const std::string shown = is_text ? message : absl::StrCat(message.size(), " bytes");
-  TellOf(at, from, absl::StrCat(phrase::kSends, world_->NameOf(to), ": ", shown));
+  TellOf(at, from, absl::StrCat(phrase::kSends, world_->NameOf(to), ": ", ServiceMessageText(message)));
+}
+
+void Narrator::ServiceStepped(Time at, ProcessId process, const ServiceStep& step) {
+  const ServiceInput& input = step.input;
+  if (input.kind == ServiceInput::kDisk) TellOf(at, process, "hears from its disk: " + input.text);
+  if (input.kind == ServiceInput::kMessage && with_calls_) {
+    TellOf(at, process, absl::StrCat("hears from c", input.number, ": ", ServiceMessageText(input.text)));
+  }
+}
+
+void Narrator::Marked(Time at, ProcessId process, std::string_view mark) {
+  if (!mark.starts_with('@')) TellOf(at, process, "passes the mark " + std::string(mark));
+}
+
+void Narrator::WritesDamaged(Time at, ProcessId process, bool /*lost*/, bool torn) {
+  if (world_->ServiceOf(process) == nullptr) return;
+  TellOf(at, process, torn ? "has torn sectors on its disk" : "loses writes that were not synced");
 }
 
 void Narrator::Requested(Time at, const ResourceRequest& request, bool accepted) {

@@ -37,6 +37,9 @@ class Narrator : public Observer {
   void Ordered(Time at, ProcessId process, const Application::Order& order) override;
   void ServiceDid(Time at, ProcessId process, const std::string& what) override;
   void ServiceSent(Time at, MessageId id, ProcessId from, ProcessId to, const std::string& message) override;
+  void ServiceStepped(Time at, ProcessId process, const ServiceStep& step) override;
+  void Marked(Time at, ProcessId process, std::string_view mark) override;
+  void WritesDamaged(Time at, ProcessId process, bool lost, bool torn) override;
   void Requested(Time at, const ResourceRequest& request, bool accepted) override;
   void Struck(Time at, const Strike& strike) override;
   void FaultEnded(Time at, const Strike& strike) override;

@@ -1,5 +1,9 @@
 #include "sim/trace/part_text.h"
 
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 
 namespace bramah::sim {
@@ -41,6 +45,10 @@ std::string PartText(const nlohmann::ordered_json& part) {
     }
   }
   return names + fields;
+}
+
+std::string ServiceText(const std::string& bytes) {
+  return std::all_of(bytes.begin(), bytes.end(), absl::ascii_isprint) ? bytes : absl::CHexEscape(bytes);
 }
 
 std::string Shortened(const std::string& text) {

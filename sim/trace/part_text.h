@@ -13,6 +13,9 @@ std::string PartText(const nlohmann::ordered_json& part);
 // Returns a text of PartText with "<bytes>" in the place of each binary string, and cut to about 300 characters.
 std::string Shortened(const std::string& text);
 
+// Returns bytes of a user's service as they are if they are printable ASCII, and otherwise with C escapes.
+std::string ServiceText(const std::string& bytes);
+
 }  // namespace bramah::sim
 
 #endif  // BRAMAH_SIM_TRACE_PART_TEXT_H_

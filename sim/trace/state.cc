@@ -14,6 +14,7 @@
 #include "core/client/client.h"
 #include "core/wire/frame.h"
 #include "sim/trace/event_text.h"
+#include "sim/trace/part_text.h"
 #include "sim/trace/trace.h"
 
 namespace bramah::sim {
@@ -220,6 +221,22 @@ class StateReader {
       added.set_kind(v1::CommandKind_Name(call.command->kind()));
       added.set_stage(static_cast<ClientState::Call::Stage>(call.stage));
       added.set_command(CommandFields(*call.command));
+    }
+    if (const Service* const service = world_.ServiceOf(process_)) ReadService(*service, state);
+  }
+
+  // The fields are UTF-8, and a service's texts may be any bytes.
+  void ReadService(const Service& service, ClientState& state) const {
+    state.set_owes(ServiceText(world_.ApplicationOf(process_).Describe()));
+    for (const auto& [key, value] : service.State()) {
+      ClientState::Value& added = *state.add_state();
+      added.set_key(ServiceText(key));
+      added.set_value(ServiceText(value));
+    }
+    for (const auto& [name, bytes] : service.FileSizes()) {
+      ClientState::File& added = *state.add_files();
+      added.set_name(ServiceText(name));
+      added.set_bytes(bytes);
     }
   }
 

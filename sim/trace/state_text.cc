@@ -60,7 +60,9 @@ std::string StateValueText(const std::string& name, const nlohmann::ordered_json
 
 // Returns "match 7" for most fields, only the name for a flag, and only the value where that explains itself.
 std::string StateFieldText(const std::string& name, const nlohmann::ordered_json& value) {
-  if (name == "command" || name == "body" || name == "kind" || name == "seat") return StateValueText(name, value);
+  if (name == "command" || name == "body" || name == "kind" || name == "seat" || name == "value") {
+    return StateValueText(name, value);
+  }
   const std::string label(absl::StripSuffix(name, "_ns"));
   return value == true ? label : absl::StrCat(label, " ", StateValueText(name, value));
 }

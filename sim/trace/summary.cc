@@ -83,7 +83,8 @@ std::string Summary::WhyNever(int number) const {
   const v1::Fault& fault = plan_.fault(number);
   if (const auto strike = strikes_.find(static_cast<uint32_t>(number)); strike != strikes_.end())
     return strike->second.empty() ? WhyWithoutEffect(fault.kind()) : strike->second;
-  const std::string trigger = fault.on().step() ? "a step" : fault.on().event() + fault.on().probe() + fault.on().message();
+  const v1::Trigger& on = fault.on();
+  const std::string trigger = on.step() ? "a step" : on.event() + on.probe() + on.message() + on.mark();
   const char* const delayed = fault.on().after_ns() > 0 ? ", or its delay ended too late" : "";
   if (fault.has_on()) return absl::StrCat("its trigger, ", trigger, ", did not fire while faults were injected", delayed);
   if (fault.at_ns() <= plan_.duration_ns()) return "its time lies in a fault-free period";

@@ -11,6 +11,7 @@
 
 #include "core/api/effects.h"
 #include "core/api/step.h"
+#include "sim/app/service.h"
 #include "sim/plan/plan.pb.h"
 
 namespace bramah::sim {
@@ -24,10 +25,13 @@ class TraceWriter {
   // Writes the header: what is run, and by which `version` of the program.
   void Begin(const v1::Plan& plan, const std::string& version);
   void Add(Time at, std::string_view process, const Input& input, const Effects& effects);
+  void Add(Time at, std::string_view process, const ServiceStep& step);
   // Writes the latest step. It is marked as the last if the run is `whole`, and was not stopped from outside.
   void Finish(bool whole);
 
  private:
+  void AddLine(std::string line);
+
   std::function<void(const std::string&)> write_;
   std::string latest_;
   uint64_t steps_ = 0;
@@ -39,12 +43,15 @@ struct StepText {
   std::vector<std::string> effects;
 };
 StepText DescribeStep(const Input& input, const Effects& effects);
+StepText DescribeStep(const ServiceStep& step);
 
 // "election"
 const char* TimerName(TimerId timer);
 
 // The kind of a message, the name of a timer, or one word for another input.
 std::string InputName(const Input& input);
+// "service message"
+std::string InputName(const ServiceInput& input);
 
 }  // namespace bramah::sim
 

@@ -65,6 +65,8 @@ bool World::FinishLossMark(Host& host) {
 
 // The first thing that is wrong with `op`, if a fault of the plan is due.
 std::optional<DiskError> World::InjectedError(Host& host, const FileOp& op, bool running) {
+  constexpr uint64_t kServiceFileBytesMax = 1 << 30;  // The simulator keeps each file in memory.
+  if (op.file.kind == FileKind::kNamed && std::max(op.offset, op.length) > kServiceFileBytesMax) return DiskError::kNoSpace;
   switch (op.kind) {
     case FileOp::kSyncData:
     case FileOp::kSyncDir:
@@ -86,7 +88,8 @@ std::optional<DiskError> World::InjectedError(Host& host, const FileOp& op, bool
       return DiskError::kSyncIo;
     case FileOp::kWrite:
     case FileOp::kZeroFill:
-      if (plan_.disk().volume_bytes() > 0 && host.disk.Grows(op) && host.disk.BytesAfter(op) > plan_.disk().volume_bytes()) {
+      if (plan_.disk().volume_bytes() > 0 && host.actor == nullptr && host.disk.Grows(op) &&
+          host.disk.BytesAfter(op) > plan_.disk().volume_bytes()) {
         Notify(&Observer::VolumeFilled, host.id);
         return DiskError::kNoSpace;
       }
@@ -109,7 +112,7 @@ void World::RunBatch(Host& host, Batch& batch) {
     std::optional<DiskError> error = InjectedError(host, op, /*running=*/batch.busy);
     if (!error) {
       error = host.disk.Apply(op, &batch.reads);
-      if (error) Notify(&Observer::FileMissed, host.id, op);
+      if (error && op.file.kind != FileKind::kNamed) Notify(&Observer::FileMissed, host.id, op);
     }
     if (error) {
       batch.failed = true;
@@ -122,6 +125,7 @@ void World::RunBatch(Host& host, Batch& batch) {
 }
 
 void World::OnDiskReady(Host& host, Lane lane) {
+  if (ServiceOf(host.id) != nullptr) return OnServiceBatchEnded(host);
   Batch& batch = host.lanes[static_cast<size_t>(lane)];
   batch.busy = false;
   if (batch.failed) {

@@ -19,6 +19,8 @@ bool IsCrash(const v1::Fault& fault) {
          fault.kind() == v1::Fault::LOSE_DISK;
 }
 
+bool IsOfDisk(const v1::Fault& fault) { return fault.kind() >= v1::Fault::FAIL_SYNC && fault.kind() <= v1::Fault::BIT_FLIP; }
+
 // What a clock gains, in ppm; 0: the fault is none of clocks that are slewed.
 int64_t SlewOf(const v1::Fault& fault) {
   const int64_t amount = static_cast<int64_t>(fault.amount());
@@ -41,6 +43,24 @@ void World::FireTriggers(const Host& host, const Effects* effects, const Probes&
     // A transfer is a step of its own, which cannot begin before the effects of this one are carried out.
     const bool at_once = after == 0 && fault.between_effects() && fault.kind() != v1::Fault::TRANSFER;
     at_once ? ApplyFault(what.a, what.b) : Schedule(now_ + after, what);
+  }
+}
+
+// Without a delay, a fault at a mark falls between what the process has done before the mark and what it does after it.
+void World::FireTriggers(const Host& host, const Triggers::ServiceSign& sign) {
+  if (!operation_triggers_.empty() && now_ < plan_.duration_ns()) {
+    for (const auto& [what, after] : operation_triggers_.Count(now_, host.name, sign)) Schedule(now_ + after, what);
+  }
+  if (lifted_ || fault_triggers_.empty()) return;
+  for (auto [what, after] : fault_triggers_.Count(now_, host.name, sign)) {
+    what.b = host.id;
+    const v1::Fault& fault = plan_.fault(static_cast<int>(what.a));
+    const bool is_simple = fault.kind() != v1::Fault::TRANSFER && !IsOfOperator(fault.kind());
+    if (after == 0 && is_simple && (!sign.step || fault.between_effects())) {
+      ApplyFault(what.a, what.b);
+    } else {
+      Schedule(now_ + after, what);
+    }
   }
 }
 
@@ -85,6 +105,14 @@ std::vector<ProcessId> World::Resolve(const google::protobuf::RepeatedPtrField<s
   return found;
 }
 
+// A fault that any event may trigger is meant for a replica. A process with several cells cannot restart in only one of them.
+bool World::StrikesDiskOfService(const v1::Fault& fault, ProcessId process) const {
+  if (ServiceOf(process) == nullptr || fault.kind() == v1::Fault::BIT_FLIP) return false;
+  if (fault.kind() == v1::Fault::SLOW_DISK) return true;
+  const bool is_aimed = !fault.process().empty() || !fault.on().process().empty() || !fault.on().mark().empty();
+  return is_aimed && plan_.other_cells() == 0;
+}
+
 std::string_view World::WhySkipped(const Strike& strike) const {
   const v1::Fault& fault = *strike.fault;
   if (fault.kind() == v1::Fault::CALM) return "";
@@ -92,8 +120,8 @@ std::string_view World::WhySkipped(const Strike& strike) const {
     return FindMaster().has_value() ? "no replica follows the leader" : "no replica leads";
   }
   if (strike.from.size() == 1 && strike.from == strike.to) return "both ends of its link are one process";
-  const bool of_disk = fault.kind() >= v1::Fault::FAIL_SYNC && fault.kind() <= v1::Fault::BIT_FLIP;
-  if (of_disk && fault.process().empty() && !IsReplica(strike.processes.front())) return "a client has no disk";
+  const auto has_disk = [&](ProcessId process) { return IsReplica(process) || StrikesDiskOfService(fault, process); };
+  if (IsOfDisk(fault) && std::none_of(strike.processes.begin(), strike.processes.end(), has_disk)) return "a client has no disk";
   if (IsDelay(fault.kind()) && fault.amount() == 0) return "it has no amount";
   return IsOfOperator(fault.kind()) && why_not_operate_ != nullptr ? why_not_operate_(fault, strike.processes.front()) : "";
 }
@@ -112,6 +140,9 @@ void World::ApplyFault(uint32_t number, ProcessId trigger) {
     strike.processes = Resolve(fault.process(), trigger);
   }
   strike.skipped = WhySkipped(strike);
+  if (IsOfDisk(fault)) {
+    std::erase_if(strike.processes, [&](ProcessId id) { return ServiceOf(id) != nullptr && !StrikesDiskOfService(fault, id); });
+  }
   Inject(strike);
   if (!fault.both_ways() || !strike.skipped.empty() || strike.from == strike.to) return;
   strike.from.swap(strike.to);

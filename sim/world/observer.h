@@ -89,6 +89,9 @@ class Observer {
   virtual void Stepping(ProcessId, const Node&, const Input&) {}
   // After every Step, before its effects are carried out.
   virtual void Stepped(Time, ProcessId, const Node&, const Input&, const Effects&) {}
+  // The same two for a step of a service's process. EffectsCut and CarriedOut follow such a step too.
+  virtual void ServiceStepping(ProcessId, const ServiceInput&) {}
+  virtual void ServiceStepped(Time, ProcessId, const ServiceStep&) {}
   // A crash interrupts the latest step after this number of its effects.
   virtual void EffectsCut(Time, ProcessId, size_t /*carried_out*/) {}
   // The effects of the latest step have been carried out, or the crash that interrupted them has happened.
@@ -122,6 +125,8 @@ class Observer {
   // What a service under test says that it does.
   virtual void ServiceDid(Time, ProcessId, const std::string& /*what*/) {}
   virtual void ServiceSent(Time, MessageId, ProcessId /*from*/, ProcessId /*to*/, const std::string& /*message*/) {}
+  // A service's process passes a mark, before the faults that wait for it.
+  virtual void Marked(Time, ProcessId, std::string_view /*mark*/) {}
   // A request reached the fenced resource, which acted on it or refused.
   virtual void Requested(Time, const ResourceRequest&, bool /*accepted*/) {}
 

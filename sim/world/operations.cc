@@ -44,6 +44,7 @@ void World::AddApplications(const MakeApplication& application) {
     host.actor = application == nullptr
                      ? std::make_unique<Actor>(plan_.seed(), number, std::move(mine), ChosenLeaseOf(plan_, number))
                      : application(number, std::move(mine));
+    if (host.actor->service() != nullptr) AttachService(host);
     ScheduleOperations(host);
   }
 }

@@ -125,9 +125,11 @@ bool World::Advance(Time until) {
 void World::GrantAllWishes(Time now) {
   for (ProcessId client = replicas_; client < processes_; ++client) {
     Host& host = *hosts_[client];
-    if (host.actor->wishes().empty()) continue;
+    const Service* const service = host.actor->service();
+    if (host.actor->wishes().empty() && (service == nullptr || !service->HasEffects())) continue;
     if (now > now_) pace_.in_instant = 0;
     now_ = std::max(now_, now);
+    StepCallbacks(host);
     GrantWishes(host);
   }
 }
@@ -169,6 +171,7 @@ void World::Dispatch(const Happening& what) {
   if (what.kind == Happening::kResume) {
     if (!host.paused || now_ < host.paused_until) return;
     Notify(&Observer::Resumed, host.id);
+    if (plan_.shuffled_backlogs() && ServiceOf(host.id) != nullptr) ShuffleBacklog(host);
     return Resume(host);
   }
   if (Defers(host, what)) return;
@@ -190,12 +193,9 @@ void World::Dispatch(const Happening& what) {
     case Happening::kZooKeeper:
       return BeginZooKeeper(host, *host.actor->operations()[what.a]);
     case Happening::kWake:
-      ApplicationAt(host).Woken(what.a);
-      return GrantWishes(host);
+      return OnWake(host, what.a);
     case Happening::kMessage:
-      Notify(&Observer::Fared, what.message, MessageFate::kDelivered);
-      ApplicationAt(host).Heard(messages_[what.a].from, messages_[what.a].text);
-      return GrantWishes(host);
+      return OnServiceMessage(host, what);
     default:
       return;
   }
@@ -246,9 +246,14 @@ void World::Boot(Host& host) {
   Step(host, boot, HashOf(boot));
   if (plan_.clock_watch()) OnClockLook(host);
   if (host.actor == nullptr || host.node == nullptr || host.incarnation != incarnation) return;
+  if (host.actor->service() != nullptr) return StepService(host, {ServiceInput::kStart}, [&] { StartApplication(host); });
+  StartApplication(host);
+  GrantWishes(host);
+}
+
+void World::StartApplication(Host& host) {
   ApplicationAt(host).Started();
   StartLoops(host);
-  GrantWishes(host);
 }
 
 // Whether its machine may go down: if the cell syncs late, that may take away what this replica has confirmed. Where replicas are lost in
@@ -283,10 +288,10 @@ void World::Crash(Host& host, bool machine, Duration down_for) {
     const uint32_t crash = ++host.crashes;
     DropOutputs(host, machine);
     CutBatches(host);
-    if (machine && IsReplica(host.id)) {
+    if (machine && !IsStranger(host.id)) {
       const uint32_t block = std::max<uint32_t>(kSectorBytes, plan_.disk().block_bytes());
-      const CrashDamage damage =
-          host.disk.CrashMachine({plan_.seed(), host.id, crash, plan_.disk().lost_ppm(), plan_.disk().torn_ppm(), block});
+      const uint32_t torn_ppm = IsReplica(host.id) ? plan_.disk().torn_ppm() : plan_.disk().service_torn_ppm();
+      const CrashDamage damage = host.disk.CrashMachine({plan_.seed(), host.id, crash, plan_.disk().lost_ppm(), torn_ppm, block});
       if (damage.lost || damage.torn) Notify(&Observer::WritesDamaged, host.id, damage.lost, damage.torn);
     }
     if (machine) {
@@ -383,15 +388,27 @@ void World::Step(Host& host, const Input& input, uint64_t input_hash) {
   FireTriggers(host, &effects_, effects_.probes());
   host.between_effects.armed ? CrashBetweenEffects(host) : CarryOut(host, effects_.ops().size());
   Notify(&Observer::CarriedOut, host.id);
+  StepCallbacks(host);
 }
 
 void World::CrashBetweenEffects(Host& host) {
   const CrashOrder order = host.between_effects;
-  TakeEffect(order.fault);
-  const uint64_t draw = Draw(plan_.seed(), Stream::kCrashCut, host.id, uint64_t{host.crashes} << 8);
-  const size_t carried_out = Below(draw, effects_.ops().size() + 1);
-  Notify(&Observer::EffectsCut, host.id, carried_out);
+  const size_t carried_out = DrawCutOfEffects(host, effects_.ops().size());
   CarryOut(host, carried_out);
+  if (host.actor != nullptr) host.between_effects = {};  // The same order must not cut the step of the callbacks too.
+  StepCallbacks(host);
+  CrashAsOrdered(host, order);
+}
+
+size_t World::DrawCutOfEffects(const Host& host, size_t effects) {
+  TakeEffect(host.between_effects.fault);
+  const uint64_t draw = Draw(plan_.seed(), Stream::kCrashCut, host.id, uint64_t{host.crashes} << 8);
+  const size_t carried_out = Below(draw, effects + 1);
+  Notify(&Observer::EffectsCut, host.id, carried_out);
+  return carried_out;
+}
+
+void World::CrashAsOrdered(Host& host, const CrashOrder& order) {
   ReleaseOutputs(host, kNever);
   for (const ProcessId sibling : SiblingsOf(host.id)) Crash(*hosts_[sibling], order.machine, order.down_for);
 }
@@ -447,18 +464,6 @@ void World::GrantWishes(Host& host) {
       SendToResource(host, host.actor->requests()[wish.id]);
       continue;
     }
-    if (wish.kind == Application::Wish::kSend) {
-      Send(host, host.actor->messages()[wish.id]);
-      continue;
-    }
-    if (wish.kind == Application::Wish::kTell) {
-      Notify(&Observer::ServiceDid, host.id, host.actor->messages()[wish.id].text);
-      continue;
-    }
-    if (wish.kind == Application::Wish::kReport) {
-      if (observer_ != nullptr) observer_->Report("service.promise", now_, host.actor->messages()[wish.id].text);
-      continue;
-    }
     if (wish.kind == Application::Wish::kRepeat) {
       OnRoundEnded(host, wish.id);
       continue;
@@ -477,27 +482,6 @@ void World::GrantWishes(Host& host) {
 Application& World::ApplicationAt(Host& host) {
   host.actor->SetClock(host.clock.ToLocal(now_));
   return *host.actor;
-}
-
-// As the network treats any message, but there is no connection that breaks.
-void World::Send(Host& from, const Application::Message& message) {
-  const ProcessId to = replicas_ + message.to - 1;
-  if (message.to == 0 || to >= processes_) return;
-  const MessageId id = messages_sent_++;
-  Notify(&Observer::ServiceSent, id, from.id, to, message.text);
-  Notify(&Observer::Fared, id, MessageFate::kLeft);
-  const Fate fate = links_.Next(from.id, to, FoldHash(message.to, Hash64(message.text)));
-  Fold(FoldHash(message.to, Hash64(message.text)));
-  if (fate.held) TakeEffect(v1::Fault::HOLD, {from.id, to});
-  if (MeetsCut(from.id, to)) return Notify(&Observer::Fared, id, MessageFate::kCut);
-  if (fate.lost || fate.breaks) return Notify(&Observer::Fared, id, MessageFate::kLost);
-  const auto arrive = [&](Duration delay) {
-    const uint32_t letter = static_cast<uint32_t>(messages_.size());
-    Schedule(now_ + delay, {.kind = Happening::kMessage, .process = to, .a = letter, .message = id});
-  };
-  arrive(fate.delay);
-  if (fate.duplicate) arrive(fate.second_delay);
-  messages_.push_back({from.number, message.text});
 }
 
 // Most requests take as long as any message, one in eight as long as it takes to lose a lock.

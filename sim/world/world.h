@@ -20,6 +20,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "core/api/effects.h"
 #include "core/api/step.h"
 #include "core/base/hash.h"
@@ -174,6 +175,10 @@ class World {
   // REQUIRES: a client.
   const Application& ApplicationOf(ProcessId process) const { return *hosts_[process]->actor; }
   Application& ApplicationOf(ProcessId process) { return *hosts_[process]->actor; }
+  // Null unless it is a process of a user's service.
+  const Service* ServiceOf(ProcessId process) const {
+    return hosts_[process]->actor == nullptr ? nullptr : hosts_[process]->actor->service();
+  }
   Disk& DiskOf(ProcessId process) { return hosts_[process]->disk; }
   const Disk& DiskOf(ProcessId process) const { return hosts_[process]->disk; }
   const LocalClock& ClockOf(ProcessId process) const { return hosts_[process]->clock; }
@@ -283,6 +288,7 @@ class World {
   };
   struct Load {
     bool had_session = false;
+    uint32_t shuffled_backlogs = 0;
     std::vector<Loop> loops;  // by number of the client's operation; never resized after the application is made
   };
   struct ClockRates {
@@ -363,8 +369,8 @@ class World {
   void ScheduleFaults();
   void Dispatch(const Happening& what);
   void Boot(Host& host);
+  void StartApplication(Host& host);
   Application& ApplicationAt(Host& host);
-  void Send(Host& from, const Application::Message& message);
   bool MayLoseMachine(const Host& host) const;
   bool HasLostPromise(const Host& host) const;
   void Crash(Host& host, bool machine, Duration down_for);
@@ -376,6 +382,9 @@ class World {
   bool Defers(Host& host, const Happening& what);
   void Step(Host& host, const Input& input, uint64_t input_hash);
   void CrashBetweenEffects(Host& host);
+  // Returns how many of its `effects` the present step carries out before the crash that is armed.
+  size_t DrawCutOfEffects(const Host& host, size_t effects);
+  void CrashAsOrdered(Host& host, const CrashOrder& order);
   // The clients of the same process, itself included; of another host, itself alone.
   std::vector<ProcessId> SiblingsOf(ProcessId process) const;
   bool WithinBudget();
@@ -392,6 +401,21 @@ class World {
   void Notify(Notification notification, const Arguments&... arguments) const {
     for (Observer* observer : observers_) (observer->*notification)(now_, arguments...);
   }
+
+  // ---- services.cc; all but OnWake and StepCallbacks require a process of a user's service
+  void AttachService(Host& host);
+  // Runs `handle`, which gives `input` to the process, and carries out what that does. The process first passes `first_mark`.
+  void StepService(Host& host, ServiceInput input, absl::FunctionRef<void()> handle, std::string_view first_mark = {});
+  void CarryOutService(Host& host, const ServiceStep& step, size_t count, std::string_view first_mark);
+  void OnWake(Host& host, uint32_t tag);
+  // Makes a step of what the process has done in callbacks of the client library, if anything.
+  void StepCallbacks(Host& host);
+  void ShuffleBacklog(Host& host);
+  void Send(Host& from, const ServiceEffect& message);
+  void OnServiceMessage(Host& host, const Happening& what);
+  // Returns false if no batch is due.
+  bool BeginServiceBatch(Host& host);
+  void OnServiceBatchEnded(Host& host);
 
   // ---- operations.cc; `number` is a position in the list of the host's application
   void AddApplications(const MakeApplication& application);
@@ -511,6 +535,7 @@ class World {
 
   // ---- faults.cc
   void FireTriggers(const Host& host, const Effects* effects, const Probes& probes);
+  void FireTriggers(const Host& host, const Triggers::ServiceSign& sign);
   void Inject(Strike strike);
   void ApplyFault(uint32_t number, ProcessId trigger);
   void EndFault(const Strike& strike);
@@ -532,6 +557,7 @@ class World {
   void Pretend(Host& host, ProcessId other, int sign);
   void Mislead(const v1::Fault& fault, ProcessId from, ProcessId replica, int sign);
   void ChangeLinks(const Strike& strike, int sign);
+  bool StrikesDiskOfService(const v1::Fault& fault, ProcessId process) const;
   std::string_view WhySkipped(const Strike& strike) const;
   std::vector<ProcessId> Resolve(const google::protobuf::RepeatedPtrField<std::string>& names, ProcessId trigger) const;
 

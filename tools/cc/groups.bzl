@@ -14,8 +14,8 @@ SHARED_UNITS = {
     "lab_commands": _below("lab/", "campaign commands compare service") + _below("ui/", "pages terminal"),
     "lab_programs": ["//lab/programs", "//services/guard", "//services/mirror"] + (["//services/dns"] if HAS_LDNS else []),
     # The installed client library has this object file, so it must hold nothing of the server.
-    "net_real_client": _below("net_real", ":client /base /tls /transport"),
-    "net_real_server": _below("net_real", ":proxy :server /disk /metrics /policy /query /sasl /zk_client /zookeeper"),
+    "net_real_client": _below("net_real", ":client /base /disk /tls /transport"),
+    "net_real_server": _below("net_real", ":proxy :server /metrics /policy /query /sasl /zk_client /zookeeper"),
     "sim_tools": _below("sim/", "diff inject jepsen record shrink"),
     # Only tests may use a group whose name ends in _testing.
     "core_testing": _below("core/", "cell/testing raft/testing"),
@@ -29,7 +29,7 @@ SHARED_TESTS = {
                  _below("services/", "guard mirror") + (["//services/dns"] if HAS_LDNS else []),
     "core_tests": _below("core/", "admin admission api backup base cell/testing entry lock proxy raft session wire") +
                   ["//core/zk", "//core/zk/import", "//core/zk/store"],
-    "net_real_tests": ["//bramah/internal/c", "//bramah/internal/client", "//net_real"] +
+    "net_real_tests": ["//net_real"] + _below("bramah/internal/", "c client process") +
                       _below("net_real/", "base disk metrics policy sasl tls transport"),
     "sim_tests": ["//papers/harness", "//sim/check/causes", "//sim/check/leases", "//sim/check/model"] +
                  _below("sim/", "app base diff disk explore inject jepsen plan record shrink trace world zk"),

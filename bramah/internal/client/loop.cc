@@ -70,7 +70,7 @@ std::shared_ptr<const CallThreads> ThreadsOf(const std::shared_ptr<Loop>& loop, 
   const auto library = [weak = std::weak_ptr(loop)](std::function<void()> work) {
     if (const std::shared_ptr<Loop> alive = weak.lock()) alive->PostBeforeReads(std::move(work));
   };
-  return std::make_shared<CallThreads>(CallThreads{library, std::move(program)});
+  return std::make_shared<CallThreads>(CallThreads{library, loop->ExecutorFor(std::move(program))});
 }
 
 Loop::Instead::Instead(std::shared_ptr<Loop> loop) : former_(std::exchange(instead, std::move(loop))) {}

@@ -55,6 +55,8 @@ class Loop {
   bool delays_reads() const { return *before_reads_ > 0; }
   // Whether Do would run its work before it returns.
   virtual bool RunsAtOnce() const { return false; }
+  // Returns what runs the callbacks of a session whose Options::executor is `program`.
+  virtual Executor ExecutorFor(Executor program) const { return program; }
   virtual Time Now() const = 0;
   // The program has so many more sessions in its hands. When it ends while there are none, the thread ends first: it may still wait
   // for a cell that does not answer.

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <cstdlib>
 #include <map>
 #include <optional>
 #include <set>
@@ -50,6 +51,8 @@ class TestDisk {
       case FileOp::kRead:
         *read = Read(op);
         return;
+      case FileOp::kTruncate:
+        std::abort();  // A replica never does this.
     }
   }
 

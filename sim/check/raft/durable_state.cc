@@ -41,6 +41,7 @@ void DurableState::Carried(const FileOp& op) {
       break;
     case FileOp::kZeroFill:
     case FileOp::kRead:
+    case FileOp::kTruncate:
       break;
   }
 }

@@ -181,12 +181,37 @@ absl::StatusOr<v1::Plan> DrawWholePlan(uint64_t seed, const PlanOptions& options
   return settings.work.operations == 0 ? plan : Expand(plan);
 }
 
+absl::StatusOr<v1::Plan> DrawPlanAimedAtService(uint64_t seed, const PlanOptions& options) {
+  v1::Plan plan;
+  plan.set_version(1);
+  plan.set_seed(seed);
+  DrawServicePlan(options, plan);
+  AskService(options, plan);
+  if (absl::Status status = ValidatePlan(plan); !status.ok()) return status;
+  AddClocks(DrawSettings(plan), plan);
+  return Expand(plan);
+}
+
+// A request keeps its number when shrinking moves it.
+void NumberRequests(v1::Plan& plan) {
+  uint64_t position = 0;
+  for (v1::Operation& operation : *plan.mutable_operation()) {
+    operation.set_request(Draw(plan.seed(), Stream::kRequests, position, 0));
+    ++position;
+  }
+}
+
 }  // namespace
 
 absl::StatusOr<v1::Plan> MakePlan(uint64_t seed, const PlanOptions& options) {
   PlanOptions completed = options;
   if (SetsQuorums(options)) completed.replicas = options.replicas.value_or(kFoundersWithQuorums);
-  return DrawWholePlan(seed, completed);
+  if (options.service == 0) return DrawWholePlan(seed, completed);
+  if (options.profile == kCellProfile) completed.profile.clear();
+  absl::StatusOr<v1::Plan> plan =
+      AimsAtService(seed, options) ? DrawPlanAimedAtService(seed, options) : DrawWholePlan(seed, completed);
+  if (plan.ok()) NumberRequests(*plan);
+  return plan;
 }
 
 std::vector<std::string> ProfileNames() {
@@ -202,6 +227,12 @@ std::string DescribeProfiles() {
     absl::StrAppend(&text, "  ", name, ": ", std::string(profile.description), "\n");
   }
   return text;
+}
+
+std::string DescribeServiceProfiles() {
+  return absl::StrCat("  ", kServiceProfile, ": faults of the service beside a healthy cell, as in nine of ten default seeds\n  ",
+                      kServiceDisksProfile, ": the same, with torn sectors and full or failing disks\n  ", kCellProfile,
+                      ": faults of the cell and of its clients, as in the other default seeds\n");
 }
 
 }  // namespace bramah::sim

@@ -230,6 +230,14 @@ void AddWorkloads(const Settings& settings, v1::Plan& plan);
 void AddRareWorkloads(const Settings& settings, v1::Plan& plan);
 void AddLibraryWorkloads(const Settings& settings, v1::Plan& plan);
 void HurrySome(v1::Plan& plan);
+// service_plan.cc. The plans of kCellProfile are those of the default swarm, with the service as their clients.
+inline constexpr char kServiceProfile[] = "service";
+inline constexpr char kServiceDisksProfile[] = "service-disks";
+inline constexpr char kCellProfile[] = "cell";
+// Whether the seed gets a plan whose faults aim at the user's service, and not at its cell.
+bool AimsAtService(uint64_t seed, const PlanOptions& options);
+// Draws all of such a plan but its clocks and requests. `plan` has only its seed.
+void DrawServicePlan(const PlanOptions& options, v1::Plan& plan);
 // Replaces all work by requests to the user's service.
 void AskService(const PlanOptions& options, v1::Plan& plan);
 // A workload of all clients, with `ppm` of settings.work.operations.

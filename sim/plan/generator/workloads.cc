@@ -211,6 +211,9 @@ void AskService(const PlanOptions& options, v1::Plan& plan) {
   plan.clear_operation();
   plan.clear_workload();
   plan.set_other_cells(options.service_cells - 1);
+  plan.set_needs_service(true);
+  plan.set_service_steps(true);
+  plan.set_shuffled_backlogs(true);
   v1::Workload& requests = *plan.add_workload();
   requests.set_kind(v1::Operation::ASK);
   requests.set_clients(options.service_asked == 0 ? plan.clients() : options.service_asked);

@@ -85,8 +85,9 @@ bool NamesRole(const std::string& name) { return name == kMaster || name == kFol
 // `list`: "fault", "operation" or "expect".
 void CheckTrigger(const v1::Trigger& on, const char* list, int i, Complaints& bad) {
   const auto at = [list, i](const char* name) { return Field(list, i, name); };
-  const int signs = int{!on.event().empty()} + int{!on.probe().empty()} + int{!on.message().empty()} + int{on.step()};
-  bad.Need(signs == 1, at(".on"), "needs exactly one of event, probe, message and step");
+  const int signs = int{!on.event().empty()} + int{!on.probe().empty()} + int{!on.message().empty()} + int{on.step()} +
+                    int{!on.mark().empty()};
+  bad.Need(signs == 1, at(".on"), "needs exactly one of event, probe, message, step and mark");
   if (!on.event().empty() && !EventNamed(on.event()).has_value()) bad.Name(on.event(), "event", EventNames(), at(".on.event"));
   if (!on.probe().empty() && !ProbeNamed(on.probe()).has_value()) bad.Name(on.probe(), "probe", ProbeNames(), at(".on.probe"));
   if (!on.message().empty()) bad.Name(on.message(), "message", MessageNames(), at(".on.message"));
@@ -98,7 +99,7 @@ void CheckTrigger(const v1::Trigger& on, const char* list, int i, Complaints& ba
 void CheckExpectedEvent(const v1::Expectation& expect, int i, Complaints& bad) {
   const auto at = [i](const char* name) { return Field("expect", i, name); };
   const bool bounded = expect.has_at_least() || expect.has_at_most();
-  if (expect.event().empty() && expect.probe().empty()) {
+  if (expect.event().empty() && expect.probe().empty() && expect.mark().empty()) {
     const bool limited = !expect.process().empty() || expect.since_ns() != 0 || expect.until_ns() != 0;
     return bad.Need(!limited && !bounded && !expect.has_count(), at(""), "process, since, until and counts need an event or probe");
   }
@@ -133,8 +134,8 @@ void CheckExpectationFields(const v1::Plan& plan, Complaints& bad) {
     const v1::Expectation& expect = plan.expect(i);
     const auto at = [i](const char* name) { return Field("expect", i, name); };
     const int fields = int{!expect.probe().empty()} + int{expect.outage_max_ns() != 0} + int{!expect.violation().empty()} +
-                       int{!expect.event().empty()} + int{!expect.state().empty()};
-    bad.Need(fields == 1, at(""), "needs exactly one of probe, violation, event, state and an outage_max_ns above 0");
+                       int{!expect.event().empty()} + int{!expect.state().empty()} + int{!expect.mark().empty()};
+    bad.Need(fields == 1, at(""), "needs exactly one of probe, violation, event, state, mark and an outage_max_ns above 0");
     if (!expect.probe().empty()) bad.Name(expect.probe(), "probe", ProbeNames(), at(".probe"));
     bad.Time(expect.outage_max_ns(), at(".outage_max_ns"));
     violations += int{!expect.violation().empty()};
@@ -211,7 +212,8 @@ void CheckFault(const v1::Plan& plan, int i, const SlewLimits& slews, Complaints
   const bool stranger = fault.kind() == v1::Fault::STRANGER;
   const bool impostor = fault.kind() == v1::Fault::IMPOSTOR;
   const bool link = IsOfLinks(fault.kind());
-  const bool disk = fault.kind() >= v1::Fault::FAIL_SYNC && fault.kind() <= v1::Fault::BIT_FLIP;
+  const bool rots = fault.kind() == v1::Fault::BIT_FLIP;
+  const bool fails_disk = fault.kind() >= v1::Fault::FAIL_SYNC && fault.kind() <= v1::Fault::NO_SPACE;
   const bool of_operator = IsOfOperator(fault.kind());
   const bool strikes_strangers = fault.kind() == v1::Fault::CRASH_PROCESS || fault.kind() == v1::Fault::PAUSE;
   // The rules for these kinds need to know the replica in advance.
@@ -219,9 +221,11 @@ void CheckFault(const v1::Plan& plan, int i, const SlewLimits& slews, Complaints
       stranger || impostor || fault.kind() == v1::Fault::LOSE_DISK || fault.kind() == v1::Fault::WRONG_MEMBERS;
   const auto is_role = [needs_name](const std::string& name) { return NamesRole(name) && !needs_name; };
   for (const std::string& name : fault.process()) {
-    bad.Need(!disk || name[0] != 'c' || name == "c*", at(".process"), "clients have no disk; name a replica");
+    bad.Need(!rots || name[0] != 'c' || name == "c*", at(".process"), "BIT_FLIP strikes no client; name a replica");
+    bad.Need(!fails_disk || name[0] != 'c' || plan.other_cells() == 0, at(".process"),
+             "the disk of a service cannot fail in a plan with other cells; name a replica");
     const bool copies_all = fault.kind() == v1::Fault::START_COPY && name == "r*";
-    if (!is_role(name) && !copies_all) bad.Process(name, !disk && !of_operator, !of_operator, at(".process"), strikes_strangers);
+    if (!is_role(name) && !copies_all) bad.Process(name, !rots && !of_operator, !of_operator, at(".process"), strikes_strangers);
   }
   if (of_operator) CheckOperatorsFault(plan, i, bad);
   for (const std::string& name : fault.from()) {
@@ -403,6 +407,7 @@ absl::Status ValidatePlan(const v1::Plan& plan) {
   bad.Range(disk.write_min_ns(), disk.write_max_ns(), "disk.write_min_ns", "disk.write_max_ns");
   bad.Range(disk.sync_min_ns(), disk.sync_max_ns(), "disk.sync_min_ns", "disk.sync_max_ns");
   bad.Share(uint64_t{disk.lost_ppm()} + disk.torn_ppm(), "disk.lost_ppm + torn_ppm");
+  bad.Share(uint64_t{disk.lost_ppm()} + disk.service_torn_ppm(), "disk.lost_ppm + service_torn_ppm");
   bad.Need(!disk.syncs_need_space() || plan.knobs().durability() == v1::Knobs::ALWAYS, "disk.syncs_need_space",
            "requires a plan whose logs are always synced");
   bad.Need(disk.volume_bytes() == 0 || disk.volume_bytes() >= (1 << 20), "disk.volume_bytes", disk.volume_bytes(),

@@ -106,7 +106,7 @@ class RunPage {
     const { first_detailed: first, details } = this.data.steps;
     if (details.length === 0) return "";
     const [from, to] = [first, first + details.length - 1].map((step) => timeText(this.steps.timeOf(step)));
-    return `Messages and the details of steps are recorded from ${from} to ${to}; replay with --around TIME for another period.`;
+    return `Messages and the details of steps are recorded from ${from} to ${to}. Other steps show a command for theirs.`;
   }
 
   /** @param {number} time */

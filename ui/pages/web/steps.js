@@ -105,16 +105,26 @@ export class Steps {
     const { input_names: names, inputs } = this.data.steps;
     const time = timeText(this.timeOf(step), 6);
     const title = el("p", `Step ${step}, of ${this.processOf(step)} at ${time}: ${names[inputs[step - this.first]]}`);
-    const command = el("code.command", `${this.data.repro} --until ${step} --state ${this.processOf(step)}`);
-    const state = el("p", el("span.faint", "The state after it: "), command);
+    const state = replayHint(this.data, "The state after it: ", `--until ${step} --state ${this.processOf(step)}`);
     const detail = this.detailOf(step);
-    if (!detail) return [title, state, el("p.faint", `For its input, effects and messages, replay with --around ${time}.`)];
+    if (!detail) return [title, state, replayHint(this.data, "Its input and effects: ", `--html run.html --around ${time}`)];
     const [input, effects, cause, carriedOut] = detail;
     if (this.has(cause)) title.append(" ", button(`go to its cause on ${this.processOf(cause)} (b)`, () => goTo(cause)));
     const lines = effects.map((effect) => el("li", el("code", effect)));
     for (const line of lines.slice(carriedOut)) line.append(el("b.bad", " cut off by a crash"));
     return [title, state, el("p", "Input: ", el("code", input)), el("ul", ...lines)];
   }
+}
+
+/**
+ * Returns a paragraph with the command that replays the run with these options. It is empty if there is no such command.
+ * @param {RunData} data
+ * @param {string} purpose
+ * @param {string} options
+ */
+function replayHint(data, purpose, options) {
+  if (!data.with_options) return el("p");
+  return el("p", el("span.faint", purpose), el("code.command", data.with_options.join(options)));
 }
 
 /**

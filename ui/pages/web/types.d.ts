@@ -38,6 +38,8 @@ interface RunData extends Figures {
   page: "run";
   version: string;
   repro: string;
+  /** What stands before and after options of `replay` in a command; null if no command takes them. */
+  with_options: [string, string] | null;
   trace_hash: string;
   plan: string;
   note: string;

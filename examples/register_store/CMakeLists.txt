@@ -1,0 +1,11 @@
+# Builds the program and its simulation with the installed library, wherever this folder lies.
+cmake_minimum_required(VERSION 3.25)
+project(register_store CXX)
+set(CMAKE_CXX_STANDARD 20)
+find_package(bramah REQUIRED)
+add_library(store STATIC store.cc wal.cc)
+target_link_libraries(store bramah::client)
+add_executable(register_store main.cc)
+target_link_libraries(register_store store)
+add_executable(simulation service.cc simulation.cc)
+target_link_libraries(simulation store bramah::simulation)
