@@ -306,7 +306,7 @@ class Session {
   // kPermissionDenied if a certificate is rejected, kResourceExhausted if the process is out of file descriptors or threads, and
   // kUnimplemented if the cell needs an upgrade to support Options::lease.
   static absl::StatusOr<Session> Open(const Options& options = {});
-  static Pending<Session> OpenAsync(const Options& options = Defaults<Options>());
+  static Pending<Session> OpenAsync(const Options& options = {});
   Session(Session&&) noexcept;
   Session& operator=(Session&&) noexcept;
   ~Session();

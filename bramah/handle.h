@@ -88,10 +88,10 @@ class Handle {
   // Opens the node at `path` and checks its ACLs. Returns kNotFound if it is missing and cannot be created, kAlreadyExists if it
   // exists despite Create::kMust, and kInvalidArgument for contradictory options.
   static absl::StatusOr<Handle> Open(Session& session, std::string_view path, const OpenOptions& options = {});
-  static Pending<Handle> OpenAsync(Session& session, std::string_view path, const OpenOptions& options = Defaults<OpenOptions>());
+  static Pending<Handle> OpenAsync(Session& session, std::string_view path, const OpenOptions& options = {});
   // Opens a node by a path relative to this directory, such as "name/name". Fails like Open.
   absl::StatusOr<Handle> OpenBelow(std::string_view path, const OpenOptions& options = {});
-  Pending<Handle> OpenBelowAsync(std::string_view path, const OpenOptions& options = Defaults<OpenOptions>());
+  Pending<Handle> OpenBelowAsync(std::string_view path, const OpenOptions& options = {});
 
   // Returns whether opening this handle created the node.
   bool created() const { return created_; }

@@ -7,11 +7,6 @@
 // An unclaimed result is discarded when it arrives, which releases a Lock. Copies of a Pending refer to the same call.
 //
 // A callback must not throw: on the library's thread, an uncaught exception terminates the process.
-//
-// g++ 12 destroys a temporary struct with strings twice if it is created inside a co_await. Declare the options first:
-//
-//   const Options options{.cache = true};
-//   absl::StatusOr<Session> session = co_await Session::OpenAsync(options);
 #ifndef BRAMAH_BRAMAH_PENDING_H_
 #define BRAMAH_BRAMAH_PENDING_H_
 
@@ -24,9 +19,7 @@
 #include <optional>
 #include <utility>
 
-// Clang before 15 uses other names for the coroutine types.
-#if defined(__cpp_impl_coroutine) && (!defined(__clang__) || __clang_major__ >= 15)
-#define BRAMAH_COROUTINES
+#ifdef __cpp_impl_coroutine
 #include <coroutine>
 #endif
 
@@ -56,13 +49,6 @@ struct CallThreads {
   Executor library;  // Runs work on the library's thread.
   Executor program;  // Runs callbacks. If null, they run on the library's thread.
 };
-
-// Returns default options. As a default argument it avoids a temporary, which g++ 12 would mishandle in a co_await.
-template <class Options>
-const Options& Defaults() {
-  static const Options* const defaults = new Options();
-  return *defaults;
-}
 
 // Returns whether the caller is on the library's thread, which runs callbacks and coroutines unless there is an executor.
 bool OnLibraryThread();
@@ -189,7 +175,7 @@ class Pending {
     threads != nullptr && threads->library != nullptr ? threads->library(cancel) : cancel();
   }
 
-#ifdef BRAMAH_COROUTINES
+#ifdef __cpp_impl_coroutine
   // Awaits the result. The coroutine resumes on the thread on which Then would run its callback.
   auto operator co_await() {
     struct Awaiter {

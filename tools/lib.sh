@@ -28,6 +28,9 @@ python_with() {
   return 1
 }
 
+# debian_libraries FILE: the shared libraries that the file loads, except the compiler's, which are newer than Debian's.
+debian_libraries() { ldd "$1" | awk '$2 == "=>" && $1 !~ /^lib(stdc\+\+|gcc_s)\./ { print $3 }'; }
+
 # package_of LIBRARY: the Debian package that has this file.
 package_of() {
   dpkg-query -S "*${1#/usr}" | cut -d : -f 1 || die "$1 is in no Debian package; build on Debian 12, outside a conda environment"

@@ -18,7 +18,7 @@ inline bool IsWildcard(const std::string& endpoint) {
 // Where the same machine reaches what listens on `wildcard`. REQUIRES: IsWildcard(wildcard).
 inline std::string LoopbackFor(const std::string& wildcard) {
   const net_real::HostPort parsed = net_real::ParseEndpoint(wildcard).value_or(net_real::HostPort());
-  return net_real::FormatEndpoint({parsed.host.find(':') == std::string::npos ? "127.0.0.1" : "::1", parsed.port});
+  return net_real::FormatEndpoint({parsed.host.contains(':') ? "::1" : "127.0.0.1", parsed.port});
 }
 
 }  // namespace bramah::cli

@@ -210,7 +210,7 @@ int ConfigOptions::Refuse() const {
   for (const auto& [line, problem] : problems_) {
     if (!context_.json) Report(context_, problem);
     all.cause += (all.cause.empty() ? "" : "; ") + problem.cause;
-    if (all.remedy.find(problem.remedy) == std::string::npos) all.remedy += (all.remedy.empty() ? "" : "; ") + problem.remedy;
+    if (!all.remedy.contains(problem.remedy)) all.remedy += (all.remedy.empty() ? "" : "; ") + problem.remedy;
   }
   return context_.json ? Report(context_, all) : all.exit_code;
 }

@@ -23,7 +23,7 @@ std::string Uncommented(std::string_view line) {
   char quote = '\0';
   size_t end = 0;
   const auto follows_blank_or = [&](std::string_view signs) {
-    return end == 0 || signs.find(line[end - 1]) != std::string_view::npos ||
+    return end == 0 || signs.contains(line[end - 1]) ||
            net_real::TrimmedRight(line.substr(0, end)).size() < end;
   };
   for (; end < line.size(); ++end) {
@@ -76,7 +76,7 @@ ConfigLine ParseLine(const std::string& line, size_t number) {
   if (!ValueIn(line).starts_with('[')) format.arrayBounds('[', '\n');
   std::istringstream stream(KeyIn(line) + " = " + ValueIn(line));
   const std::vector<CLI::ConfigItem> items = format.from_config(stream);
-  if (items.size() != 1 || line.find('=') == std::string::npos || items[0].name.empty() || KeyIn(line).empty())
+  if (items.size() != 1 || !line.contains('=') || items[0].name.empty() || KeyIn(line).empty())
     return {number, "", "", "'" + line.substr(0, kQuotedBytesMax) + "' is not KEY = VALUE"};
   const std::string written = ValueIn(line);
   const std::string problem = ProblemOfValue(written);
@@ -111,7 +111,7 @@ std::vector<ConfigLine> ParseConfig(const std::string& text) {
 
 std::string ConfigValue(const std::string& value) {
   if (value == "true" || value == "false" || value == std::to_string(ParseInteger(value).value_or(0))) return value;
-  const auto has = [&value](char c) { return value.find(c) != std::string::npos; };
+  const auto has = [&value](char c) { return value.contains(c); };
   const char quote = has('"') || (has('\\') && !has('\'')) ? '\'' : '"';
   return quote + value + quote;
 }

@@ -137,7 +137,7 @@ class Download {
 std::vector<std::string> EndpointsOf(const Context& context, const v1::Outcome& members) {
   std::vector<std::string> endpoints = context.endpoints;
   for (const v1::Member& member : members.configuration().members()) {
-    const bool known = std::find(endpoints.begin(), endpoints.end(), member.endpoint()) != endpoints.end();
+    const bool known = std::ranges::contains(endpoints, member.endpoint());
     if (!known && !member.endpoint().empty()) endpoints.push_back(member.endpoint());
   }
   return endpoints;

@@ -41,7 +41,7 @@ struct OptionTable {
   static std::string TypeOf(const CLI::Option& option) {
     if (option.get_expected_min() == 0) return "flag";
     const std::string shown = option.get_type_name();
-    if (shown.find(":{") != std::string::npos) return "choice";
+    if (shown.contains(":{")) return "choice";
     return shown.starts_with("N:") ? "N" : shown;
   }
 

@@ -31,7 +31,7 @@ Background& ServersTest::StartServer(const std::string& cell, int id, const std:
   const std::string number = std::to_string(id);
   std::vector<std::string> args = {"server", "--cell", cell, "--id", number};
   args.insert(args.end(), flags.begin(), flags.end());
-  if (std::find(args.begin(), args.end(), "--dir") == args.end()) args.insert(args.end(), {"--dir", scratch_ + "/" + number});
+  if (!std::ranges::contains(args, "--dir")) args.insert(args.end(), {"--dir", scratch_ + "/" + number});
   servers_.push_back(StartBramah(args));
   return *servers_.back();
 }
@@ -56,7 +56,7 @@ void ServersTest::StartThree(const std::vector<std::string>& flags) {
   }
   std::vector<std::string> args = {"--members", members};
   args.insert(args.end(), flags.begin(), flags.end());
-  if (std::find(args.begin(), args.end(), "--election-min") == args.end()) {
+  if (!std::ranges::contains(args, "--election-min")) {
     args.insert(args.end(), {"--election-min", kTestElectionMin});
   }
   for (int id = 1; id <= 3; ++id) StartServer("trio", id, args);

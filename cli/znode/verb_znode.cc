@@ -159,13 +159,13 @@ std::optional<Failure> RunZnodeStat(const Context& context, const ZnodeArgs& arg
 std::optional<Failure> ReadDigestFile(const std::string& path, std::vector<std::string>* digests) {
   std::string text;
   std::optional<Failure> failure = net_real::ReadTextFile(path, kDigestFileBytesMax, &text);
-  if (failure.has_value() && path.find(':') != std::string::npos) {  // it may be a password, which no message repeats
+  if (failure.has_value() && path.contains(':')) {  // it may be a password, which no message repeats
     failure->cause = "cannot read the file that --digest names";
     failure->remedy = "put user:password into a file and pass its path, or pass - for standard input";
   }
   if (failure.has_value()) return failure;
   *digests = absl::StrSplit(text, absl::ByAnyChar("\r\n"), absl::SkipEmpty());
-  const auto has_password = [](const std::string& line) { return line.find(':') != std::string::npos; };
+  const auto has_password = [](const std::string& line) { return line.contains(':'); };
   if (!digests->empty() && std::ranges::all_of(*digests, has_password)) return std::nullopt;
   return Failure{net_real::kExitBadData, "bad_credentials",
                  (path == "-" ? "standard input" : path) + " is not a list of credentials",

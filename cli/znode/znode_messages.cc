@@ -87,7 +87,7 @@ std::optional<ZkResponse> DecodeZkResponse(int32_t xid, zk::OpCode op, std::stri
   ZkResponse response;
   response.error = in.Int();
   if (response.Is(zk::Error::kOk)) ReadZkResult(op, in, response);
-  const auto is_name = [](const std::string& name) { return !name.empty() && name.find('/') == std::string::npos; };
+  const auto is_name = [](const std::string& name) { return !name.empty() && !name.contains('/'); };
   if (!in.ok() || !std::all_of(response.children.begin(), response.children.end(), is_name)) return std::nullopt;
   return response;
 }

@@ -145,7 +145,7 @@ void Inspector::Describe(const SegmentScan& scan, const LogChain& chain) {
   StoredSegment segment{scan.seq, scan.file_bytes, StoredSegment::Use::kLeftover, {}, {}};
   const bool untouched = !scan.header.has_value() && !scan.residue;
   if (untouched) segment.use = StoredSegment::Use::kSpare;
-  const bool used = std::find(chain.segments.begin(), chain.segments.end(), &scan) != chain.segments.end();
+  const bool used = std::ranges::contains(chain.segments, &scan);
   const bool after_damage = !chain.damage.empty() && scan.header.has_value() && scan.seq > chain.start.place.seq;
   if (used || after_damage) segment.use = StoredSegment::Use::kLog;
   for (const SegmentScan::Entry& entry : scan.entries) {

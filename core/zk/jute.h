@@ -3,6 +3,7 @@
 #ifndef BRAMAH_CORE_ZK_JUTE_H_
 #define BRAMAH_CORE_ZK_JUTE_H_
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -59,8 +60,8 @@ class JuteWriter {
   explicit JuteWriter(std::string* out) : out_(out) {}
 
   void Bool(bool value) { out_->push_back(value ? 1 : 0); }
-  void Int(int32_t value) { Put(__builtin_bswap32(static_cast<uint32_t>(value))); }
-  void Long(int64_t value) { Put(__builtin_bswap64(static_cast<uint64_t>(value))); }
+  void Int(int32_t value) { Put(std::byteswap(static_cast<uint32_t>(value))); }
+  void Long(int64_t value) { Put(std::byteswap(static_cast<uint64_t>(value))); }
   void Count(size_t count) { Int(static_cast<int32_t>(count)); }
   void Text(std::string_view text) {
     Count(text.size());
@@ -76,7 +77,7 @@ class JuteWriter {
   void EndFrame(size_t begin) { PatchInt(begin, static_cast<int32_t>(out_->size() - begin - 4)); }
   // Overwrites an earlier Int.
   void PatchInt(size_t at, int32_t value) {
-    const uint32_t big = __builtin_bswap32(static_cast<uint32_t>(value));
+    const uint32_t big = std::byteswap(static_cast<uint32_t>(value));
     out_->replace(at, sizeof(big), reinterpret_cast<const char*>(&big), sizeof(big));
   }
   size_t size() const { return out_->size(); }

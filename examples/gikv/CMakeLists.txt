@@ -1,7 +1,7 @@
 # Builds the program and its simulation with the installed library, wherever this folder lies.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(gikv CXX)
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 find_package(bramah REQUIRED)
 find_package(Protobuf REQUIRED)
 protobuf_generate_cpp(messages messages_header gikv.proto)

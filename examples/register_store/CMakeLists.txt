@@ -1,7 +1,7 @@
 # Builds the program and its simulation with the installed library, wherever this folder lies.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(register_store CXX)
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 find_package(bramah REQUIRED)
 add_library(store STATIC store.cc wal.cc)
 target_link_libraries(store bramah::client)

@@ -28,8 +28,9 @@ bool CopyChecker::StartedSince(uint64_t moment) const {
 
 void CopyChecker::Changed(const std::string& path, const v1::Command& command) {
   if (!path.starts_with(kCopy)) return;
-  const sim::NodeState& now = target_.Now(path);
-  const sim::NodeState& before = target_.Of(path).rbegin()[1];
+  const std::vector<sim::NodeState>& states = target_.Of(path);
+  const sim::NodeState& now = states.back();
+  const sim::NodeState& before = states[states.size() - 2];
   const std::string original = kTop + path.substr(sizeof kCopy - 1);
   const auto mirror = mirrors_.find(now.author);
   const bool by_other = mirror == mirrors_.end();

@@ -130,7 +130,7 @@ SaslAnswer DigestRefusal(int result, const StepNotes& notes) {
 
 // The plugin reports Kerberos's error only as text.
 SaslAnswer KerberosRefusal(const StepNotes& notes) {
-  const auto says = [&notes](std::string_view words) { return notes.complaint.find(words) != std::string::npos; };
+  const auto says = [&notes](std::string_view words) { return notes.complaint.contains(words); };
   const std::string cause =
       "Kerberos: " +
       absl::StrReplaceAll(notes.complaint, {{"Unspecified GSS failure.  Minor code may provide more information ", ""}});

@@ -53,7 +53,7 @@ std::optional<Failure> UsersFile::Read() {
   version_ = CurrentVersion();
   std::string text;
   if (std::optional<Failure> failure = ReadTextFile(path_, kUsersFileBytesMax, &text)) {
-    if (version_ == Version() && path_.find(':') != std::string::npos) {  // it may be a password, which no message repeats
+    if (version_ == Version() && path_.contains(':')) {  // it may be a password, which no message repeats
       failure->cause = "there is no such file";
       failure->remedy = "put NAME:PASSWORD into a file, and pass its path";
     }

@@ -11,7 +11,7 @@
 
 namespace bramah::net_real {
 
-bool TlsIdentity::IsIn(const std::string& cell) const { return std::find(cells.begin(), cells.end(), cell) != cells.end(); }
+bool TlsIdentity::IsIn(const std::string& cell) const { return std::ranges::contains(cells, cell); }
 
 // Nobody has two names: which of them would count would depend on who asks.
 TlsIdentity IdentityOf(const X509* certificate) {

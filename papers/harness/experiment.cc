@@ -68,7 +68,7 @@ void Parameters::Add(const std::string& name, std::vector<Range>& values, Durati
     values.clear();
     for (const std::string& text : texts) {
       const Range range = limits.ParseRange(text);
-      if (std::find(values.begin(), values.end(), range) == values.end()) values.push_back(range);
+      if (!std::ranges::contains(values, range)) values.push_back(range);
     }
   };
   const std::string defaults = absl::StrJoin(values, ",", [](std::string* out, Range range) { out->append(TextOf(range)); });

@@ -66,7 +66,7 @@ std::vector<Drive> Drive::PowerLosses() const {
     for (Disk& after_log : Interruptions(after_bulk, Lane::kLog)) {
       Drive drive = PoweredOff(std::move(after_log));
       const Persistent state = drive.Recover();
-      if (std::find(found.begin(), found.end(), state) != found.end()) continue;
+      if (std::ranges::contains(found, state)) continue;
       found.push_back(state);
       drives.push_back(std::move(drive));
     }

@@ -108,7 +108,7 @@ class Searcher {
     state.committed = static_cast<uint32_t>(CommittedAfter({state.committed}, SummaryIn(state, id)).digits);
     pool_.clear();
     const auto offer = [this](uint32_t message) {
-      if (message != 0 && std::find(pool_.begin(), pool_.end(), message) == pool_.end()) pool_.push_back(message);
+      if (message != 0 && !std::ranges::contains(pool_, message)) pool_.push_back(message);
     };
     for (uint32_t i = 0; i < bounds_.messages; ++i) offer(MessageAfter(state.network[i], id, transition.action));
     for (const uint32_t message : transition.sent) offer(message);

@@ -37,7 +37,7 @@ bool IsQuoteCharacter(char character) { return character == '\'' || character ==
 size_t FindSign(std::string_view text, std::string_view signs, size_t from = 0) {
   for (size_t at = from; at < text.size(); ++at) {
     const char character = text[at];
-    if (signs.find(character) != std::string_view::npos) return at;
+    if (signs.contains(character)) return at;
     if (character != '[' && !IsQuoteCharacter(character)) continue;
     const char closing = character == '[' ? ']' : character;
     at = text.find(closing, at + 1);

@@ -17,7 +17,7 @@ namespace bramah::sim {
 namespace {
 
 void AddActor(ProcessId process, Focus& focus) {
-  if (std::find(focus.actors.begin(), focus.actors.end(), process) == focus.actors.end()) focus.actors.push_back(process);
+  if (!std::ranges::contains(focus.actors, process)) focus.actors.push_back(process);
 }
 
 // What the checker supplies comes first. The names in the message follow: they are all that a service or a history supplies.

@@ -51,7 +51,7 @@ Lanes WithCalls(const Recording& recording) {
   const std::vector<size_t>& named = recording.focus.calls;
   for (size_t i = 0; i < recording.calls.size(); ++i) {
     const RecordedCall& call = recording.calls[i];
-    const bool is_named = std::find(named.begin(), named.end(), i) != named.end();
+    const bool is_named = std::ranges::contains(named, i);
     const std::string& path = is_named ? recording.focus.path : call.path;
     const std::string text = absl::StrCat(call.Name(), ": ", call.outcome);
     const char* const style = is_named ? "named" : call.code == v1::OK ? "call" : "failed";

@@ -59,7 +59,7 @@ std::string Shortened(const std::string& text) {
     // A token is a quoted string or a single character. A string with an escape is taken for binary data.
     const size_t last = text[at] == '"' ? ClosingQuoteOf(text, at) : at;
     const std::string token = text.substr(at, last - at + 1);
-    const bool is_binary = token.find('\\') != std::string::npos;
+    const bool is_binary = token.contains('\\');
     plain += is_binary ? "<bytes>" : token;
     at = last + 1;
   }

@@ -22,7 +22,7 @@ bool IsProcessName(const std::string& word) {
 
 template <class Subject>
 void AddSubject(std::vector<Subject>& list, const Subject& subject) {
-  if (std::find(list.begin(), list.end(), subject) == list.end()) list.push_back(subject);
+  if (!std::ranges::contains(list, subject)) list.push_back(subject);
 }
 
 }  // namespace

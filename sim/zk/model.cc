@@ -354,7 +354,7 @@ std::optional<ZkAnswer> ZkModel::Read(Position zxid, SessionId session, const Zk
 
 ZkAnswer ZkModel::ReadNode(Position zxid, const ZkCaller& caller, const ZkRequest& request) const {
   const Node* const node = At(zxid, request.path);
-  if (request.op == OpCode::kExists && request.path.find('\0') != std::string::npos) return {Error::kBadArguments};
+  if (request.op == OpCode::kExists && request.path.contains('\0')) return {Error::kBadArguments};
   if (node == nullptr) return {Error::kNoNode};
   if (request.op != OpCode::kExists && !caller.May(PermissionsFor(request.op), node->acl)) return {Error::kNoAuth};
   ZkAnswer answer;

@@ -19,9 +19,9 @@ _MEMBERS = dict(
 )
 _UNIT_OF = {member: unit for unit, members in _MEMBERS.items() for member in members}
 
-# Another workspace lacks our .bazelrc, which switches off false warnings.
-def _warnings():
-    return WERROR if native.repository_name() == "@" else ["-w"]
+# Another workspace lacks our .bazelrc, which sets the standard and switches off false warnings.
+def _copts():
+    return WERROR if native.repository_name() == "@" else ["-std=c++23", "-w"]
 
 def write_unit(ctx, sources):
     """Writes `<target name>.cc`, which includes the .cc files among `sources` in order of their paths. Returns the providers."""
@@ -81,7 +81,7 @@ def cc_unit(name, deps, srcs = None, hdrs = None, private_hdrs = [], visibility 
         srcs = private_hdrs + select({"//tools/cc:alone": srcs, "//conditions:default": [] if unit else [name + ".unit"]}),
         hdrs = hdrs,
         textual_hdrs = select({"//tools/cc:alone": [], "//conditions:default": srcs}),
-        copts = _warnings(),
+        copts = _copts(),
         # The shared object file depends on its members, so they take each other's headers without it.
         deps = [_full_label(dep) + "_object" if _full_label(dep) in _MEMBERS.get(unit, []) else dep for dep in deps],
         visibility = visibility + ["//tools/cc:__pkg__"] if unit else None,
@@ -131,7 +131,7 @@ def shared_units():
         native.cc_library(
             name = name + "_object",
             srcs = select({"//tools/cc:alone": [], "//conditions:default": [name + ".unit"]}),
-            copts = _warnings(),
+            copts = _copts(),
             deps = [member + "_object" for member in members],
             testonly = testonly,
             alwayslink = True,

@@ -31,7 +31,7 @@ int main(int argc, char** argv) {
   }
   // GoogleTest prints its filter, so prefer the short form. Only exclusions, which follow '-', can narrow a user's filter.
   const std::string given = GTEST_FLAG_GET(filter);
-  const char* const separator = given.find('-') == std::string::npos ? "-" : ":";
+  const char* const separator = given.contains('-') ? ":" : "-";
   if (!excluded.empty()) GTEST_FLAG_SET(filter, given == "*" ? included : given + separator + excluded);
   return RUN_ALL_TESTS();
 }

@@ -97,7 +97,7 @@ def main() -> int:
         return 0
     with tempfile.TemporaryDirectory(prefix="bramah-disks.") as folder:
         library = f"{folder}/slow_disk.so"
-        subprocess.run(["g++", "-std=c++20", "-shared", "-fPIC", "-o", library, HERE / "slow_disk.cc"], check=True)
+        subprocess.run(["g++", "-std=c++23", "-shared", "-fPIC", "-o", library, HERE / "slow_disk.cc"], check=True)
         command = [sys.executable, "-B", __file__, "--isolated", "--program", program, "--hangs", str(arguments.hangs)]
         return subprocess.run([*ISOLATED, *command], cwd=folder,
                               env={"PATH": os.environ["PATH"] + ":/usr/sbin", "LD_PRELOAD": library}).returncode

@@ -21,7 +21,7 @@ void CheckSeedResult(const lab::SeedResult& result) {
   BRAMAH_CHECK((result.run.verdict == sim::Verdict::kViolation) == !result.run.violations.empty());
   const std::string line = lab::FormatSeedResult(result);
   const auto again = lab::ParseSeedResult(line);
-  BRAMAH_CHECK(again.has_value() && lab::FormatSeedResult(*again) == line && line.find('\n') == std::string::npos);
+  BRAMAH_CHECK(again.has_value() && lab::FormatSeedResult(*again) == line && !line.contains('\n'));
   BRAMAH_CHECK(!lab::ParseSeedResult(line.substr(0, Crc32c(line) % line.size())).has_value());
 }
 

@@ -19,7 +19,7 @@ void FuzzConfig(std::string_view bytes) {
     BRAMAH_CHECK(line.number > (i == 0 ? 0 : lines[i - 1].number));
     BRAMAH_CHECK(!line.key.empty() || !line.problem.empty());
     BRAMAH_CHECK(windows[i].number == line.number && windows[i].key == line.key && windows[i].value == line.value);
-    const bool has_both_quotes = line.value.find('\'') != std::string::npos && line.value.find('"') != std::string::npos;
+    const bool has_both_quotes = line.value.contains('\'') && line.value.contains('"');
     if (has_both_quotes || line.value.find_first_of("\r\n") != std::string::npos) continue;
     const std::vector<cli::ConfigLine> again = cli::ParseConfig("key = " + cli::ConfigValue(line.value));
     BRAMAH_CHECK(again.size() == 1 && again[0].problem.empty() && again[0].value == line.value);

@@ -1,7 +1,7 @@
 # The floor and the load generators, for tools/peers/run. They are no part of the product, so Bazel does not know them.
 root := ../..
 out := $(root)/bin/peers
-CXXFLAGS := -std=c++20 -O2 -Wall -Wextra -I$(root) -isystem $(out)
+CXXFLAGS := -std=c++23 -O2 -Wall -Wextra -I$(root) -isystem $(out)
 
 # What each system needs to be measured. Bramah brings its own.
 .PHONY: bramah bramah-zk etcd zookeeper floor floor-zk

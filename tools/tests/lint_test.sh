@@ -45,13 +45,15 @@ rm -r tools/{pair,mutation}
 
 # The front end: a wrong type, and markup made of text.
 mkdir web
-cp -L "$OLDPWD"/ui/pages/web/{tsconfig.json,.eslintrc.json} web
+cp -L "$OLDPWD"/ui/pages/web/tsconfig.json web
+cp -L "$OLDPWD"/{eslint.config.js,package.json} .
+ln -s "$(dirname "$(realpath "$OLDPWD/package.json")")/node_modules" .
 for mistake in '/** @type {number} */ export const a = "text";' 'document.body.innerHTML = "";' 'export const a = 1;'; do
   echo "$mistake" > web/a.js
   if tools/lint web/a.js > /dev/null; then verdict=good; else verdict=bad; fi
   [[ $verdict == $([ "$mistake" = 'export const a = 1;' ] && echo good || echo bad) ]] || fail "$verdict: $mistake"
 done
-rm -r web
+rm -r web node_modules
 echo 'import os' > bad.py
 if tools/lint bad.py > /dev/null; then fail "an unused import was accepted"; fi
 

@@ -24,6 +24,10 @@ expect 1 'missing: absent-tool absent.h; create' 'a program absent-tool' 'b head
 expect 1 'missing: cores' 'a program cores'  # a function of tools/lib.sh, as bazel is, and no program
 expect 0 'absent.h is missing; what needs it is left out' 'a header absent.h optional'
 echo VERSION_CODENAME=bookworm > os-release
+printf '#!/bin/sh\necho "own-cc (Linux 99.1) 16.2.0"\n' > bin/own-tool
+for enough in 9 16 16.2; do expect 0 'is present' "own-tool release $enough"; done
+for newer in 16.10 17; do expect 1 "own-tool is 16.2.0, but $newer or later is needed" "own-tool release $newer"; done
+expect 1 'absent-tool is missing, but 1 or later' 'absent-tool release 1'
 CONDA_PREFIX=$PWD expect 1 'missing: absent.h' 'a header absent.h'
 [ ! -s apt.log ] || { echo "apt-get was called: $(cat apt.log)"; exit 1; }
 

@@ -120,7 +120,7 @@ std::string Canonicalize(const CLI::Option& option, std::string& text) {
   if (option.get_expected_min() == 0) return AsBoolean(text);
   // CLI11 appends ":" and a description for each check, which is "{a,b}" for a choice.
   const std::string shown = option.get_type_name() + ":";
-  if (shown.find(":{") != std::string::npos) return AsKeyword(text);
+  if (shown.contains(":{")) return AsKeyword(text);
   for (const OptionType& type : kOptionTypes) {
     if (shown.starts_with(std::string(type.name) + ":")) return type.canonicalize(text);
   }

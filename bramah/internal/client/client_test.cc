@@ -275,7 +275,6 @@ TEST_F(LibraryCell, ALeaderSaysWhereItIsAndOthersHearIt) {
   EXPECT_TRUE(absl::IsFailedPrecondition(leadership->Write("10.0.0.1:80")));
 }
 
-#ifdef BRAMAH_COROUTINES
 // A coroutine that nobody waits for.
 struct Detached {
   struct promise_type {
@@ -289,7 +288,8 @@ struct Detached {
 
 Detached CopyFile(Session& session, std::promise<std::string>& done) {
   const absl::StatusOr<File> file = co_await session.ReadAsync("/ls/local/a");
-  co_await session.WriteAsync("/ls/local/b", file->contents);
+  const absl::StatusOr<uint64_t> written = co_await session.WriteAsync("/ls/local/b", file->contents);
+  EXPECT_TRUE(written.ok());
   const absl::StatusOr<File> copy = co_await session.ReadAsync("/ls/local/b");
   done.set_value(copy.ok() ? copy->contents : copy.status().ToString());
 }
@@ -301,7 +301,6 @@ TEST_F(LibraryCell, CoroutinesAwaitWhatIsPending) {
   CopyFile(session, done);
   EXPECT_EQ(done.get_future().get(), "text");
 }
-#endif
 
 TEST_F(LibraryCell, ManyThreadsShareASession) {
   Session session = Open();

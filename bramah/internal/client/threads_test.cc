@@ -233,7 +233,6 @@ TEST_F(LibraryThreadsTest, ALackOfThreadsIsTheErrorOfOneCall) {
 }
 #endif
 
-#ifdef BRAMAH_COROUTINES
 struct Coroutine {
   struct promise_type {
     static Coroutine get_return_object() { return {}; }
@@ -271,7 +270,6 @@ TEST_F(LibraryThreadsTest, ACoroutineContinuesOnTheExecutor) {
   BlockAfterAwaiting(&session, &read);
   EXPECT_TRUE(read.get_future().get());
 }
-#endif
 
 }  // namespace
 }  // namespace bramah

@@ -19,7 +19,7 @@ std::string QuotedFileName(std::string_view name) {
 
 // Returns "" for a valid name.
 std::string ProblemOfFileName(const char* call, std::string_view name) {
-  const bool has_separator = name.find('/') != std::string_view::npos || name.find('\0') != std::string_view::npos;
+  const bool has_separator = name.contains('/') || name.contains('\0');
   if (!name.empty() && name.size() <= kFileNameBytesMax && !has_separator && name != "." && name != "..") return "";
   return absl::StrCat(call, " got the file name ", QuotedFileName(name), "; use 1 to ", kFileNameBytesMax,
                       " bytes without a slash or NUL, and not '.' or '..'");

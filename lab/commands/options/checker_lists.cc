@@ -28,7 +28,7 @@ std::string WhyNotIgnorable(const std::string& word) {
   for (const sim::CheckerInfo& checker : sim::kCheckers) families.push_back(FamilyOfChecker(checker.id));
   const bool is_known = sim::IsChecker(word) || absl::c_linear_search(families, word);
   if (is_known) return "a run cannot continue after " + word + "; remove it from --ignore";
-  const bool means_family = word.find('*') != std::string::npos || absl::c_linear_search(families, word + ".*");
+  const bool means_family = word.contains('*') || absl::c_linear_search(families, word + ".*");
   if (means_family) return "unknown family '" + word + "'; the nearest is '" + NearestName(word, families) + "'";
   return "unknown checker '" + word + "'; see 'bramah sim checkers'";
 }

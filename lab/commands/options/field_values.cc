@@ -109,8 +109,8 @@ absl::StatusOr<sim::Override> ParseFieldValue(const sim::PlanField& field, std::
   const std::optional<sim::Override> change = OverrideOfWord(field, word);
   if (change.has_value()) return *change;
   const char* hint = "";
-  if (word.find(',') != std::string::npos) hint = "; to compare values, use 'sim compare --vary NAME=A,B'";
-  if (word.find('=') != std::string::npos) hint = "; give each knob a --set of its own";
+  if (word.contains(',')) hint = "; to compare values, use 'sim compare --vary NAME=A,B'";
+  if (word.contains('=')) hint = "; give each knob a --set of its own";
   const std::string shown(net_real::Trimmed(typed));
   return absl::InvalidArgumentError(
       absl::StrCat(field.name(), " cannot be '", shown, "'; it takes ", RangeOfField(field, word), hint));
@@ -134,7 +134,7 @@ std::string UnitOfField(const sim::PlanField& field) {
   const std::string name = field.name();
   if (name.ends_with("_ppm")) return "ppm";
   if (name.ends_with("_per_second")) return "bytes/s";
-  return name.find("bytes") == std::string::npos ? "number" : "bytes";
+  return name.contains("bytes") ? "bytes" : "number";
 }
 
 }  // namespace bramah::lab

@@ -50,7 +50,7 @@ std::vector<Coordinate> CoordinatesOfDirectory(const std::string& name) {
     const std::pair<std::string, std::string> sides = absl::StrSplit(part, absl::MaxSplits('=', 1));
     coordinates.push_back({sides.first, PercentDecoded(sides.second)});
   }
-  const bool is_one_name = name.find('/') == std::string::npos;
+  const bool is_one_name = !name.contains('/');
   if (!is_one_name || coordinates.size() > 2 || VariantDirectoryName(coordinates) != name) return {};
   return coordinates;
 }

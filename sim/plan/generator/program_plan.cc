@@ -165,7 +165,7 @@ bool FixesCell(const PlanOptions& options) {
 
 std::string ProgramProfileOf(uint64_t seed, const PlanOptions& options) {
   const std::vector<std::string>& known = options.programs;
-  if (std::find(known.begin(), known.end(), options.profile) != known.end()) return options.profile;
+  if (std::ranges::contains(known, options.profile)) return options.profile;
   if (FixesCell(options) || known.empty() || !options.profile.empty() || seed % kProgramsEvery != kProgramsEvery - 1) return "";
   return known[seed / kProgramsEvery % known.size()];
 }

@@ -67,7 +67,7 @@ class Complaints {
     Need(false, field, "unknown process \"", name, "\" (here: ", choices, ")");
   }
   void Name(const std::string& name, const char* what, const std::vector<std::string>& known, const Field& field) {
-    if (std::find(known.begin(), known.end(), name) != known.end()) return;
+    if (std::ranges::contains(known, name)) return;
     Need(false, field, "unknown ", what, " \"", name, "\"; the nearest is \"", NearestName(name, known), "\"");
   }
 

@@ -28,7 +28,7 @@ bool MayEndZkConnection(std::string_view frame) {
   zk::JuteReader in(frame);
   in.Int();  // The xid.
   const auto op = static_cast<zk::OpCode>(in.Int());
-  if (op == zk::OpCode::kAuth) return frame.find("digest") == std::string_view::npos;
+  if (op == zk::OpCode::kAuth) return !frame.contains("digest");
   return op == zk::OpCode::kCloseSession || op == zk::OpCode::kError;
 }
 

@@ -118,7 +118,7 @@ bool MajorityChecker::AreFoundersMet(Time since) const {
 
 // Of two replicas without a healthy link, one has to be left out.
 std::vector<ProcessId> MajorityChecker::FindClique(const std::vector<ProcessId>& among, ProcessId candidate, Time since) const {
-  const auto has = [&among](ReplicaId id) { return std::find(among.begin(), among.end(), id.value() - 1) != among.end(); };
+  const auto has = [&among](ReplicaId id) { return std::ranges::contains(among, id.value() - 1); };
   if (!has(ReplicaId(candidate + 1))) return {};
   if (!QuorumsOf(world_.plan()).AreBothMet(ServerAt(world_, candidate)->configuration, world_.replicas(), has)) return {};
   const auto without = [&](ProcessId id) {

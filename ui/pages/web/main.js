@@ -13,7 +13,7 @@ function unpack() {
   const bytes = new Uint8Array(text.length);
   for (let i = 0; i < text.length; ++i) bytes[i] = text.charCodeAt(i);
   // A Blob is read through another process. The page would then often be empty at its load event, when tools print or dump it.
-  const packed = /** @type {ReadableStream<Uint8Array>} */ (new Response(bytes).body);
+  const packed = /** @type {ReadableStream<BufferSource>} */ (new Response(bytes).body);
   return new Response(packed.pipeThrough(new DecompressionStream("deflate"))).json();
 }
 

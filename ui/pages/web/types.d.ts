@@ -231,7 +231,3 @@ interface CompareData {
 }
 
 type PageData = CompareData | RunData | CampaignData | MutantsData | ExploreData | { page: "live" };
-
-declare class DecompressionStream extends TransformStream<Uint8Array, Uint8Array> {
-  constructor(format: string);
-}
