@@ -26,8 +26,9 @@ Pending<Handle> JoinAsync(Session& session, std::string_view directory, std::str
 absl::Status MakeDirectories(Session& session, std::string_view path);
 Pending<void> MakeDirectoriesAsync(Session& session, std::string_view path);
 
-// Removes a directory and everything below it, one node at a time, and returns the number removed. Nodes created concurrently
-// may remain; the directory then remains too, and the result is kFailedPrecondition.
+// Removes a directory and everything below it, and returns the number of nodes removed. The removal is not atomic: it lists the
+// whole tree, and then removes the deepest nodes first. An error names its node, and says how many were removed. Nodes created
+// concurrently may remain; the directory then remains too, and the result is kFailedPrecondition. The cell's root is refused.
 absl::StatusOr<uint64_t> RemoveTree(Session& session, std::string_view path);
 Pending<uint64_t> RemoveTreeAsync(Session& session, std::string_view path);
 // Does the same, and fences each removal as Batch::IfHeld does. It stops when the lock is lost, or its file is removed.

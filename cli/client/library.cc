@@ -183,11 +183,9 @@ Options OptionsOf(const Context& context, const std::string& cell) {
   return options;
 }
 
-absl::StatusOr<Session> OpenSession(const Context& context, const std::string& cell, bool only_stale) {
+absl::StatusOr<Session> OpenSession(const Context& context, const std::string& cell) {
   if (const absl::Status status = CheckGlobals(context, cell); !status.ok()) return status;
-  Options options = OptionsOf(context, cell);
-  options.only_stale = only_stale;
-  return Session::Open(options);
+  return Session::Open(OptionsOf(context, cell));
 }
 
 }  // namespace bramah::cli

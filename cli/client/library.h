@@ -45,7 +45,7 @@ std::optional<Failure> NeedReplicas(const Context& context, const std::string& c
 std::optional<Failure> JudgeListed(const Context& context, const std::string& cell, const std::string& name, uint64_t id);
 // Of that cell, or "local". All calls of the session together take no longer than --timeout. REQUIRES: CheckGlobals.
 Options OptionsOf(const Context& context, const std::string& cell);
-absl::StatusOr<Session> OpenSession(const Context& context, const std::string& cell, bool only_stale = false);
+absl::StatusOr<Session> OpenSession(const Context& context, const std::string& cell);
 
 }  // namespace bramah::cli
 

@@ -70,6 +70,8 @@ TEST_F(FencedVerbsTest, RecursiveRemovalRefusesTheRootAndNamesWhatRemains) {
   EXPECT_EQ(Nodes(), before);
   EXPECT_EQ(Run({"rm", "-r", "/ls/local/none"}).code, 75);
   EXPECT_EQ(Run({"rm", "-r", "/ls/local/file"}).code, 0);
+  EXPECT_EQ(Run({"ls", "--recursive", "/ls/local/tree"}).out, "x/\nx/y\nz\n");
+  EXPECT_EQ(Run({"ls", "-R", "--read", "stale", "/ls/local/tree"}).code, 0);
   ASSERT_EQ(Run({"acl", "/ls/local/tree/x/y", "--write", "nobody", "--force"}).code, 0);
   const Finished denied = Run({"rm", "-r", "/ls/local/tree"});
   EXPECT_EQ(denied.code, 77);

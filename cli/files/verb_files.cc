@@ -5,12 +5,14 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "bramah/batch.h"
 #include "bramah/handle.h"
 #include "bramah/internal/client/outcome_status.h"
+#include "bramah/internal/client/recipes/tree_listing.h"
 #include "bramah/recipes.h"
 #include "cli/client/library.h"
 #include "cli/client/lock_out.h"
@@ -73,21 +75,28 @@ struct Reading {
   const ReadOptions options;
 };
 
+// A directory may be large, and a list in braces would build an array for each field first.
+ordered_json JsonOfChild(const Entry& child) {
+  return ordered_json::object_t{{"name", child.name},
+                                {"directory", child.directory},
+                                {"ephemeral", child.ephemeral},
+                                {"content_length", child.size},
+                                {"content_generation", child.generation},
+                                {"instance", child.instance}};
+}
+
 int List(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
   const Reading reading(args);
-  const absl::StatusOr<std::vector<Entry>> entries = session.List(name, reading.options);
+  const absl::StatusOr<std::vector<Entry>> entries =
+      args.recursive ? ListTree(session, name, reading.options).Get() : session.List(name, reading.options);
   if (!entries.ok()) return Finish(context, entries.status());
-  ordered_json children = ordered_json::array();
-  for (const Entry& child : *entries) {
-    if (!context.json) std::printf("%s%s\n", Escaped(child.name).c_str(), child.directory ? "/" : "");
-    children.push_back({{"name", child.name},
-                        {"directory", child.directory},
-                        {"ephemeral", child.ephemeral},
-                        {"content_length", child.size},
-                        {"content_generation", child.generation},
-                        {"instance", child.instance}});
+  if (!context.json) {
+    for (const Entry& child : *entries) std::printf("%s%s\n", Escaped(child.name).c_str(), child.directory ? "/" : "");
+    return net_real::kExitOk;
   }
-  if (context.json) reading.Print({{"path", args.path}, {"children", children}});
+  ordered_json json = {{"path", args.path}, {"children", ordered_json::array()}};
+  for (const Entry& child : *entries) json["children"].push_back(JsonOfChild(child));
+  reading.Print(std::move(json));
   return net_real::kExitOk;
 }
 
@@ -336,7 +345,12 @@ std::optional<Failure> ParseArguments(const FileArgs& args, GlobalName* target) 
 int RunVerb(const Context& context, const FileArgs& args, Work work) {
   GlobalName target;
   if (auto failure = ParseArguments(args, &target)) return Report(context, *failure);
-  absl::StatusOr<Session> session = OpenSession(context, target.cell, args.stale);
+  if (const absl::Status status = CheckGlobals(context, target.cell); !status.ok()) return Finish(context, status);
+  Options options = OptionsOf(context, target.cell);
+  options.only_stale = args.stale;
+  // A tree may be of any size, so --timeout applies to each call instead of all together.
+  if (args.recursive) options.total_timeout = absl::InfiniteDuration();
+  absl::StatusOr<Session> session = Session::Open(options);
   if (!session.ok()) return Finish(context, session.status());
   return work(context, args, FormatGlobalName(target.cell, target.path), *session);
 }
@@ -349,18 +363,12 @@ int RunPut(const Context& context, FileArgs args) {
   return RunVerb(context, args, Put);
 }
 
-// A tree may be of any size, so --timeout applies to each call instead of all together.
 int RunRemove(const Context& context, const FileArgs& args) {
   if (!args.recursive) return RunVerb(context, args, Remove);
   GlobalName target;
   if (auto failure = ParseArguments(args, &target)) return Report(context, *failure);
   if (target.path == "/") return Finish(context, StatusOf(v1::ROOT_IS_PERMANENT, args.path));
-  if (const absl::Status status = CheckGlobals(context, target.cell); !status.ok()) return Finish(context, status);
-  Options options = OptionsOf(context, target.cell);
-  options.total_timeout = absl::InfiniteDuration();
-  absl::StatusOr<Session> session = Session::Open(options);
-  if (!session.ok()) return Finish(context, session.status());
-  return RemoveRecursively(context, args, FormatGlobalName(target.cell, target.path), *session);
+  return RunVerb(context, args, RemoveRecursively);
 }
 
 int RunCreate(const Context& context, FileArgs args) {
@@ -390,14 +398,15 @@ CLI::App* AddVerb(CLI::App& app, Context& context, const std::string& name, cons
   return verb;
 }
 
-void AddReadVerb(CLI::App& app, Context& context, const std::string& name, const std::string& help, Work work) {
-  const auto args = std::make_shared<FileArgs>();
+CLI::App* AddReadVerb(CLI::App& app, Context& context, const std::string& name, const std::string& help, Work work,
+                      const std::shared_ptr<FileArgs>& args = std::make_shared<FileArgs>()) {
   CLI::App* const verb = AddVerb(app, context, name, help, args, work);
   const auto set = [args](const std::string& mode) { args->stale = mode == "stale"; };
   verb->add_option_function<std::string>("--read", set, "current: linearizable; stale: from any replica, even without a quorum")
       ->check(CLI::IsMember({"current", "stale"}))
       ->type_name("MODE")
       ->default_str("current");
+  return verb;
 }
 
 void AddContents(CLI::App& verb, const std::shared_ptr<FileArgs>& args, const std::string& help) {
@@ -413,7 +422,9 @@ void AddContents(CLI::App& verb, const std::shared_ptr<FileArgs>& args, const st
 }  // namespace
 
 void AddFileVerbs(CLI::App& app, Context& context) {
-  AddReadVerb(app, context, "ls", "List the children of a directory", List);
+  auto ls_args = std::make_shared<FileArgs>();
+  CLI::App* ls = AddReadVerb(app, context, "ls", "List the children of a directory", List, ls_args);
+  ls->add_flag("-R,-r,--recursive", ls_args->recursive, "Also list everything below them");
   AddReadVerb(app, context, "cat", "Print the contents of a file", Cat);
   auto add_args = std::make_shared<FileArgs>();
   CLI::App* add = AddVerb(app, context, "add", "Add to the integer in a file and print the result", add_args, AddNumber);

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
+#include <utility>
 
 #include "core/wire/wire.pb.h"
 
@@ -25,28 +27,57 @@ inline bool IsListedMember(const v1::Configuration& cell, const v1::Hello& serve
 
 class Download {
  public:
+  // So many chunks are requested ahead. They are half of what a client may leave unread.
+  static constexpr uint64_t kChunksInFlightMax = 16;
+
   enum class Next : uint8_t {
-    kWait,      // the chunk holds nothing new: send request() again after a pause
-    kContinue,  // keep the chunk and send request(); a chunk at offset 0 replaces all before it
+    kWait,      // the replica is not ready: send Repeat() after a pause
+    kIgnore,    // the chunk answers a request that no longer counts: send each NextRequest()
+    kContinue,  // keep the chunk and send each NextRequest(); a chunk at offset 0 replaces all before it
     kDone,      // keep the chunk: it is the last
   };
 
   // Of the state after entry `applied_at_least` or a later one. With the index from a GET_MEMBERS, the backup holds every write
   // that was acknowledged before that call.
-  explicit Download(uint64_t applied_at_least) { request_.set_applied_at_least(applied_at_least); }
+  explicit Download(uint64_t applied_at_least) { missing_.set_applied_at_least(applied_at_least); }
 
-  const v1::SnapshotRequest& request() const { return request_; }
+  // Returns the request for the first missing chunk, and forgets those in flight. A download begins with it.
+  const v1::SnapshotRequest& Repeat() {
+    chunk_bytes_ = 0;
+    in_flight_ = 1;
+    return missing_;
+  }
 
+  // Returns another request if there is room for it.
+  std::optional<v1::SnapshotRequest> NextRequest() {
+    const uint64_t end = std::min(total_, missing_.offset() + kChunksInFlightMax * chunk_bytes_);
+    if (in_flight_ >= kChunksInFlightMax || requested_to_ >= end) return std::nullopt;
+    ++in_flight_;
+    v1::SnapshotRequest request = missing_;
+    request.set_offset(std::exchange(requested_to_, requested_to_ + chunk_bytes_));
+    return request;
+  }
+
+  // A replica that has replaced the state answers each request in flight with the first chunk of the new one.
   Next Take(const v1::SnapshotChunk& chunk) {
-    const bool continues = chunk.last_index() == request_.last_index() && chunk.offset() == request_.offset();
-    if (chunk.total() == 0 || (chunk.offset() != 0 && !continues)) return Next::kWait;
-    request_.set_last_index(chunk.last_index());
-    request_.set_offset(chunk.offset() + chunk.data().size());
-    return request_.offset() >= chunk.total() ? Next::kDone : Next::kContinue;
+    if (in_flight_ > 0) --in_flight_;
+    if (chunk.total() == 0) return Next::kWait;
+    const bool is_same_state = chunk.last_index() == missing_.last_index();
+    if (chunk.offset() != (is_same_state ? missing_.offset() : 0)) return Next::kIgnore;
+    missing_.set_last_index(chunk.last_index());
+    missing_.set_offset(chunk.offset() + chunk.data().size());
+    if (!is_same_state || chunk.data().size() != chunk_bytes_) requested_to_ = missing_.offset();
+    chunk_bytes_ = chunk.data().size();
+    total_ = chunk.total();
+    return missing_.offset() >= total_ ? Next::kDone : Next::kContinue;
   }
 
  private:
-  v1::SnapshotRequest request_;
+  v1::SnapshotRequest missing_;  // asks for the first chunk that is missing
+  uint64_t total_ = 0;
+  uint64_t chunk_bytes_ = 0;  // of the latest chunk; 0: none since Repeat
+  uint64_t requested_to_ = 0;
+  uint64_t in_flight_ = 0;  // requests, including those that no longer count
 };
 
 }  // namespace bramah::admin

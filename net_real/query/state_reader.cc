@@ -45,7 +45,7 @@ class StateReader : public ConnectionOwner {
       return Finish(Failure{kExitConfig, "mixed_cells", "the replica at " + endpoint_ + " is not a member of this cell",
                             "stop that replica or correct its address, and run the command again"});
     }
-    Ask();
+    Ask(download_.Repeat());
   }
 
   void OnMessage(ConnId, const Message& message) override {
@@ -60,9 +60,10 @@ class StateReader : public ConnectionOwner {
     if (next == admin::Download::Next::kWait) {
       return Now() > ready_by_ ? Finish(Lost("the replica at " + endpoint_ + " lags behind its cell")) : AskLater();
     }
+    if (next == admin::Download::Next::kIgnore) return AskAhead();
     if (auto failure = take_(*part)) return Finish(std::move(failure));
     WaitAtMost(patience_);  // a slow output is not the replica's silence
-    next == admin::Download::Next::kDone ? Finish(std::nullopt) : Ask();
+    next == admin::Download::Next::kDone ? Finish(std::nullopt) : AskAhead();
   }
 
   void OnDown(ConnId, CloseReason) override {
@@ -70,17 +71,21 @@ class StateReader : public ConnectionOwner {
     Finish(Lost("the connection to the replica at " + endpoint_ + " was lost"));
   }
 
-  void Ask() {
+  void Ask(const v1::SnapshotRequest& request) {
     std::string frame;
-    EncodeFrame(MessageKind::kSnapshotRequest, download_.request(), &frame);
+    EncodeFrame(MessageKind::kSnapshotRequest, request, &frame);
     connection_->Queue(frame);
     connection_->Flush();
+  }
+
+  void AskAhead() {
+    while (const std::optional<v1::SnapshotRequest> request = download_.NextRequest()) Ask(*request);
   }
 
   void AskLater() {
     pause_.expires_at(ToTimePoint(Now() + kAskAgainAfter));
     pause_.async_wait([this](std::error_code error) {
-      if (!error) Ask();
+      if (!error) Ask(download_.Repeat());
     });
   }
 

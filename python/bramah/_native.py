@@ -93,6 +93,8 @@ _PROTOTYPES: list[tuple[Any, str, list[Any]]] = [
     (c_uint64, "call_version queue_next", _OBJECT),
     (c_uint64, "call_number", [c_void_p, c_size_t, c_int]),
     (POINTER(ctypes.c_char), "call_bytes", [c_void_p, c_size_t, c_int, POINTER(c_size_t)]),
+    (None, "call_numbers", [c_void_p, c_int, POINTER(c_uint64)]),
+    (c_size_t, "call_texts", [c_void_p, c_int, c_char_p, c_size_t]),
     (c_void_p, "call_session call_lock call_member call_watch call_keeper", _OBJECT),
     (c_void_p, "queue_new", []),
     (None, "queue_free watch_stop", _OBJECT),

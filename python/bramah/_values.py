@@ -153,8 +153,26 @@ def field(kind: type[Record], name: str) -> Decoder[Record]:
 
 
 file, stat, leader, status = one(File), one(Stat), one(Leader), one(Status)
-entries = every(one(Entry))
 generation, value, fence, permit = (field(int, name) for name in ["generation", "value", "fence", "permit"])
+
+
+def _numbers(call: Handle, name: str) -> list[int]:
+    column = (ctypes.c_uint64 * lib.bramah_call_rows(call))()
+    lib.bramah_call_numbers(call, FIELDS[name], column)
+    return column[:]
+
+
+def _texts(call: Handle, name: str) -> list[str]:
+    column = ctypes.create_string_buffer(lib.bramah_call_texts(call, FIELDS[name], None, 0))
+    lib.bramah_call_texts(call, FIELDS[name], column, len(column))
+    return column.raw.decode(errors="replace").split("\0")[:-1]
+
+
+def entries(call: Handle) -> list[Entry]:
+    """Decodes by columns, because a directory may be large."""
+    flags = [map(bool, _numbers(call, name)) for name in ["directory", "ephemeral"]]
+    numbers = [_numbers(call, name) for name in ["size", "generation", "instance"]]
+    return list(map(Entry._make, zip(_texts(call, "name"), *flags, *numbers)))
 
 
 def locks(call: Handle) -> list[LockInfo]:

@@ -13,6 +13,7 @@ namespace {
 // The limits of a Batch.
 constexpr size_t kChangesPerBatch = 64;
 constexpr size_t kBytesPerBatch = 256 << 10;
+constexpr size_t kChunksInFlight = 4;  // of one job; each is read and then written by one Batch
 constexpr size_t kReadsMax = 128;  // in flight
 constexpr absl::Duration kBusyPause = absl::Milliseconds(20);
 
@@ -220,14 +221,29 @@ void Copier::Apply(const Job& job, const std::shared_ptr<Changes>& changes, cons
     changes->front().kind = Change::kRemove;
     return Empty(job, changes->front().name, go_on);
   }
+  if (dry()) return Rehearse(job, TakeChunk(changes), go_on);
+  const auto running = std::make_shared<size_t>(kChunksInFlight);
+  const Next ended = [running, go_on] {
+    if (--*running == 0) go_on();
+  };
+  const Next start = WhileAlive([=, this] { ApplyChunks(job, changes, ended); });  // a call that fails at once destroys this object
+  for (size_t i = 0; i < kChunksInFlight; ++i) start();
+}
+
+void Copier::ApplyChunks(const Job& job, const std::shared_ptr<Changes>& changes, const Next& next) {
+  const std::shared_ptr<Changes> chunk = TakeChunk(changes);
+  if (chunk->empty()) return next();
+  Read(job, chunk, [=, this] { Commit(job, *chunk, [=, this] { ApplyChunks(job, changes, next); }); });
+}
+
+std::shared_ptr<Copier::Changes> Copier::TakeChunk(const std::shared_ptr<Changes>& changes) {
   const auto chunk = std::make_shared<Changes>();
   for (size_t bytes = 0; !changes->empty() && chunk->size() < kChangesPerBatch; changes->pop_front()) {
     bytes += changes->front().size;
     if (changes->front().kind == Change::kRemoveTree || (bytes > kBytesPerBatch && !chunk->empty())) break;
     chunk->push_back(changes->front());
   }
-  if (dry()) return Rehearse(job, chunk, go_on);
-  Read(job, chunk, [this, job, chunk, go_on] { Commit(job, *chunk, go_on); });
+  return chunk;
 }
 
 // Creating a node needs the right to write its directory; any other change, the right to write the node.

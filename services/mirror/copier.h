@@ -1,7 +1,7 @@
 // Copier: makes the target equal to the source, and keeps it so.
 //
 // It watches a directory before it lists it, so no change is missed. Listings have checksums, so it reads only what differs. All
-// its reads begin after the claim and after its previous Batch in that directory, so no file goes back [L12]. It removes only
+// its reads begin after the claim and after its previous Batch for that file, so no file goes back [L12]. It removes only
 // what a listing of the source lacks. A node that it may not write is skipped and reported; any other error ends the attempt.
 #ifndef BRAMAH_SERVICES_MIRROR_COPIER_H_
 #define BRAMAH_SERVICES_MIRROR_COPIER_H_
@@ -66,8 +66,12 @@ class Copier final : public Task {
   // Leaves out copies of the target, by the status files in `wanted` from index `next` on.
   void FindCopies(const Job& job, const std::shared_ptr<Listing>& wanted, size_t next, const Next& found);
   void Compare(const Job& job, const Listing& wanted, const Listing& present);
-  // Carries out the changes in their order, and then calls `next`.
+  // Carries out the changes, which are of different nodes, and then calls `next`.
   void Apply(const Job& job, const std::shared_ptr<Changes>& changes, const Next& next);
+  // Takes one chunk after the other from the changes, up to the removal of a tree. Several of these calls share the changes.
+  void ApplyChunks(const Job& job, const std::shared_ptr<Changes>& changes, const Next& next);
+  // Takes as many changes from the front as fit into one Batch.
+  static std::shared_ptr<Changes> TakeChunk(const std::shared_ptr<Changes>& changes);
   void RemoveTrees(const Job& job, const Changes& trees, const Changes& replacements, const Next& next);
   void Empty(const Job& job, const std::string& directory, const Next& next);
   void Read(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next);

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <optional>
+#include <string>
 
 #include "bramah/recipes.h"
 #include "bramah/testing/wired_library.h"
@@ -37,6 +38,24 @@ TEST(MirrorTest, WatchesADirectoryThatWasReplacedBetweenTwoListings) {
   ASSERT_TRUE(wired.Await(writer.WriteAsync("/ls/local/source/d/f", "one")).ok());
   wired.Pass(absl::Seconds(1));
   EXPECT_TRUE(wired.cell().Exists("/copy/d/f"));
+}
+
+TEST(MirrorTest, CopiesAndRemovesWhatTakesManyBatches) {
+  WiredLibrary wired;
+  Session writer = wired.Open("bob");
+  const auto contents_of = [](int file) { return std::to_string(file) + std::string(file % 30 == 0 ? 200'000 : 10, '.'); };
+  for (int i = 0; i < 400; ++i) {
+    ASSERT_TRUE(wired.Await(writer.WriteAsync("/ls/local/source/d/" + std::to_string(i), contents_of(i), {.parents = true})).ok());
+  }
+  SessionKeeper keeper = SessionKeeper::Start(WiredLibrary::OptionsOf("ann")).value();
+  const Mirror mirror(keeper, keeper, WithoutRescans());
+  wired.Pass(absl::Seconds(1));
+  for (int i = 0; i < 400; ++i) {
+    EXPECT_EQ(wired.Await(writer.ReadAsync("/ls/local/copy/d/" + std::to_string(i))).value().contents, contents_of(i));
+  }
+  ASSERT_TRUE(wired.Await(RemoveTreeAsync(writer, "/ls/local/source/d")).ok());
+  wired.Pass(absl::Seconds(1));
+  EXPECT_FALSE(wired.cell().Exists("/copy/d"));
 }
 
 TEST(MirrorTest, AStandbyJudgesTheTargetAgainWhenItGetsTheLock) {

@@ -68,15 +68,19 @@ void BackupClient::OnMessage(Time now, const Message& message, Effects& out) {
   const auto* const chunk = message.As<v1::SnapshotChunk>();
   const Next next = chunk == nullptr || !download_.has_value() ? Next::kWait : download_->Take(*chunk);
   if (next == Next::kWait) return;
+  if (next != Next::kDone) {
+    while (const auto request = download_->NextRequest()) out.Send<v1::SnapshotRequest>(conn_) = *request;
+  }
+  if (next == Next::kIgnore) return;
   if (chunk->offset() == 0) file_ = backup::HeaderOf(*chunk, "local", source_);
   file_ += chunk->data();
-  if (next == Next::kContinue) return Request(now, out);
+  if (next == Next::kContinue) return out.Arm(kBackupTimer, now + kBackupRetry);
   done_(began_, v1::OK, file_);
   End(out);
 }
 
 void BackupClient::Request(Time now, Effects& out) {
-  if (download_.has_value()) out.Send<v1::SnapshotRequest>(conn_) = download_->request();
+  if (download_.has_value()) out.Send<v1::SnapshotRequest>(conn_) = download_->Repeat();
   out.Arm(kBackupTimer, now + kBackupRetry);
 }
 

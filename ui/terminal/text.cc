@@ -170,12 +170,12 @@ std::string Escaped(std::string_view text) {
   while (!text.empty()) {
     const Character first = FirstCharacter(text);
     const size_t length = std::max<size_t>(first.length, 1);
-    char code[12];
-    std::snprintf(code, sizeof(code), first.value < 0x80 || first.length == 0 ? "\\x%02x" : "\\u%04x",
-                  first.length == 0 ? static_cast<unsigned char>(text[0]) : static_cast<unsigned>(first.value));
     if (text[0] == '\n' || text[0] == '\t') {
       out += text[0] == '\n' ? "\\n" : "\\t";
     } else if (first.length == 0 || ActsOnTerminals(first.value)) {
+      char code[12];
+      std::snprintf(code, sizeof(code), first.value < 0x80 || first.length == 0 ? "\\x%02x" : "\\u%04x",
+                    first.length == 0 ? static_cast<unsigned char>(text[0]) : static_cast<unsigned>(first.value));
       out += code;
     } else {
       out += text.substr(0, length);

@@ -105,6 +105,15 @@ TEST_F(CInterfaceTest, ResultsAreReadByRowAndField) {
   ASSERT_EQ(bramah_call_rows(list.get()), 2U);
   EXPECT_EQ(TextIn(list, BRAMAH_FIELD_NAME, 1), "file");
   EXPECT_EQ(bramah_call_number(list.get(), 1, BRAMAH_FIELD_SIZE), 3U);
+  std::vector<uint64_t> sizes(2);
+  bramah_call_numbers(list.get(), BRAMAH_FIELD_SIZE, sizes.data());
+  EXPECT_EQ(sizes[1], 3U);
+  const std::string names = TextIn(list, BRAMAH_FIELD_NAME, 0) + '\0' + "file" + '\0';
+  std::string room(names.size(), '?');
+  EXPECT_EQ(bramah_call_texts(list.get(), BRAMAH_FIELD_NAME, room.data(), room.size() - 1), names.size());
+  EXPECT_EQ(room, std::string(names.size(), '?'));
+  EXPECT_EQ(bramah_call_texts(list.get(), BRAMAH_FIELD_NAME, room.data(), room.size()), names.size());
+  EXPECT_EQ(room, names);
 }
 
 TEST_F(CInterfaceTest, ANullArgumentIsAnError) {

@@ -173,6 +173,18 @@ const char* bramah_call_bytes(const bramah_call* call, size_t row, int field, si
   return value == nullptr ? "" : value->bytes.c_str();
 }
 
+void bramah_call_numbers(const bramah_call* call, int field, uint64_t* numbers) {
+  if (numbers == nullptr) return;
+  for (size_t row = 0; row < bramah_call_rows(call); ++row) numbers[row] = bramah_call_number(call, row, field);
+}
+
+size_t bramah_call_texts(const bramah_call* call, int field, char* texts, size_t room) {
+  std::string joined;
+  for (size_t row = 0; row < bramah_call_rows(call); ++row) joined.append(bramah_call_bytes(call, row, field, nullptr)) += '\0';
+  if (texts != nullptr && joined.size() <= room) joined.copy(texts, joined.size());
+  return joined.size();
+}
+
 bramah_session* bramah_call_session(const bramah_call* call) { return ObjectIn<bramah_session>(call); }
 bramah_lock* bramah_call_lock(const bramah_call* call) { return ObjectIn<bramah_lock>(call); }
 bramah_member* bramah_call_member(const bramah_call* call) { return ObjectIn<bramah_member>(call); }

@@ -48,12 +48,9 @@ bramah_call* StartWrite(bramah_session* session, const char* sequencer, const ch
                      [&](Session& open) { return open.WriteAsync(path, contents, *wanted); });
 }
 
-// Starts the removal of a tree, which `sequencer` fences unless it is null. The root is refused here, because the C++ recipes
-// would empty it before they fail.
+// Starts the removal of a tree, which `sequencer` fences unless it is null.
 bramah_call* StartTreeRemoval(bramah_session* session, const char* sequencer, const char* path) {
   return StartChange(session, path, AsField(BRAMAH_FIELD_VALUE), [&](Session& open) {
-    const bool is_root = ParseGlobalName(path).value_or(GlobalName()).path == "/";
-    if (is_root) return Failed<uint64_t>(nullptr, StatusOf(v1::ROOT_IS_PERMANENT, path));
     return sequencer == nullptr ? RemoveTreeAsync(open, path) : RemoveTreeIfHeldAsync(open, path, sequencer);
   });
 }

@@ -158,13 +158,25 @@ RealLoop::RealLoop() : AsioLoop(std::make_shared<asio::io_context>(1)), guard_(a
 }
 
 RealLoop::~RealLoop() {
-  guard_.reset();  // what was posted is done before the thread ends
-  if (!deletes_itself_) thread_.join();
+  if (deletes_itself_) return;
+  End();
+  thread_.join();
+}
+
+void RealLoop::End() {
+  AsioLoop::Post([this] {
+    has_ended_ = true;
+    io().stop();
+  });
 }
 
 void RealLoop::Run() {
   on_loop = true;
   while (!io().stopped() && sentinel_.IsOpen()) io().run_for(kProcessCheckPeriod);
+  if (has_ended_) {  // What is ready may post more.
+    io().restart();
+    io().poll();
+  }
   const bool is_closed = !sentinel_.IsOpen();
   if (is_closed) Living::Get().CheckDescriptors();
   if (!deletes_itself_) return;
@@ -178,7 +190,7 @@ void RealLoop::Delete(RealLoop* loop) {
   // A thread cannot wait for its own end.
   if (std::this_thread::get_id() == loop->thread_.get_id()) {
     loop->deletes_itself_ = true;
-    return loop->guard_.reset();
+    return loop->End();
   }
   delete loop;
   Living::Get().Ended();

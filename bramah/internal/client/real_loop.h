@@ -46,9 +46,12 @@ class RealLoop : public AsioLoop {
   ~RealLoop() override;
   static void Delete(RealLoop* loop);
   void Run();
+  // Ends the thread once it has done what was posted. It does not wait for closed connections, whose peer may hang.
+  void End();
 
   const Sentinel sentinel_;
   bool deletes_itself_ = false;  // when its thread ends; only that thread uses this
+  bool has_ended_ = false;       // by End; only its thread uses this
   std::atomic<int> sessions_ = 0;
   asio::executor_work_guard<asio::io_context::executor_type> guard_;
   std::thread thread_;

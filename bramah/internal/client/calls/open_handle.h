@@ -49,10 +49,6 @@ void OpenNode(const std::shared_ptr<SessionLink>& link, const v1::Command& open,
 void AskCreating(const std::shared_ptr<SessionLink>& link, const v1::Command& command, std::string name, size_t parents,
                  Deadline until, SessionLink::Answered answered);
 
-// OK if afterwards there is a node of that name, a directory or not.
-void MakeDirectory(const std::shared_ptr<SessionLink>& link, const std::string& name, size_t parents, Deadline until,
-                   const std::function<void(const absl::Status&)>& made);
-
 }  // namespace bramah
 
 #endif  // BRAMAH_BRAMAH_INTERNAL_CLIENT_CALLS_OPEN_HANDLE_H_

@@ -2,14 +2,11 @@
 
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "bramah/internal/client/asking.h"
-#include "bramah/internal/client/calls/files.h"
 #include "bramah/internal/client/calls/holding.h"
 #include "bramah/internal/client/internal.h"
 #include "bramah/internal/client/outcome_status.h"
@@ -17,67 +14,6 @@
 #include "core/api/path.h"
 
 namespace bramah {
-namespace {
-
-// The state of a call of RemoveTree. The removal goes depth first, with a stack of its own.
-class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
- public:
-  // With a `fence`, each removal is added to a copy of that batch.
-  explicit TreeRemoval(std::shared_ptr<SessionLink> link, const std::optional<Batch>& fence = std::nullopt)
-      : link_(std::move(link)), fence_(fence), promise_(PromiseOf<uint64_t>(link_)) {}
-
-  Pending<uint64_t> Begin(std::string_view path) {
-    left_.push_back({std::string(path), true});
-    Next();
-    return Pending<uint64_t>(promise_);
-  }
-
- private:
-  struct Node {
-    std::string name;
-    bool unlisted = false;  // a directory whose children are not on the stack yet
-  };
-
-  void Next() {
-    if (left_.empty() || promise_.done()) return promise_.Set(removed_);
-    const auto self = shared_from_this();
-    if (left_.back().unlisted) {
-      left_.back().unlisted = false;
-      return ListAt(link_, left_.back().name).Via(nullptr).Then([self](const auto& children) { self->OnListed(children); });
-    }
-    if (fence_.has_value()) {
-      const Batch removal = Batch(*fence_).Remove(left_.back().name);
-      return CommitOne(link_, removal).Via(nullptr).Then([self](const auto& gone) { self->OnGone(gone.status(), 1); });
-    }
-    RemoveAt(link_, left_.back().name).Via(nullptr).Then([self](const absl::Status& gone) { self->OnGone(gone, 1); });
-  }
-
-  void OnListed(const absl::StatusOr<std::vector<Entry>>& children) {
-    if (!children.ok()) {
-      if (left_.size() == 1) return promise_.Set(children.status());
-      return OnGone(children.status(), 0);
-    }
-    const std::string directory = left_.back().name;
-    for (const Entry& child : *children) left_.push_back({MemberName(directory, child.name), child.directory});
-    Next();
-  }
-
-  // Somebody else may have removed it in between.
-  void OnGone(const absl::Status& gone, uint64_t count) {
-    if (!gone.ok() && !absl::IsNotFound(gone)) return promise_.Set(gone);
-    removed_ += count;
-    left_.pop_back();
-    Next();
-  }
-
-  const std::shared_ptr<SessionLink> link_;
-  const std::optional<Batch> fence_;
-  const Pending<uint64_t>::Promise promise_;
-  std::vector<Node> left_;
-  uint64_t removed_ = 0;
-};
-
-}  // namespace
 
 Pending<Lock> LeadAt(const std::shared_ptr<SessionLink>& link, std::string_view path, std::string_view address,
                      const LockOptions& options) {
@@ -171,22 +107,6 @@ Pending<void> MakeDirectoriesAsync(Session& session, std::string_view path) {
            OpenNode(link, open, name, kPathDepthMax, until, Ending(link, turn, done));
          });
   return Pending<void>(promise);
-}
-
-absl::StatusOr<uint64_t> RemoveTree(Session& session, std::string_view path) {
-  return Wait([&] { return RemoveTreeAsync(session, path); });
-}
-
-Pending<uint64_t> RemoveTreeAsync(Session& session, std::string_view path) {
-  return std::make_shared<TreeRemoval>(Internal::LinkOf(session))->Begin(path);
-}
-
-absl::StatusOr<uint64_t> RemoveTreeIfHeld(Session& session, std::string_view path, std::string_view sequencer) {
-  return Wait([&] { return RemoveTreeIfHeldAsync(session, path, sequencer); });
-}
-
-Pending<uint64_t> RemoveTreeIfHeldAsync(Session& session, std::string_view path, std::string_view sequencer) {
-  return std::make_shared<TreeRemoval>(Internal::LinkOf(session), Batch().IfHeld(sequencer))->Begin(path);
 }
 
 }  // namespace bramah

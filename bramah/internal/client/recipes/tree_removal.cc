@@ -1,0 +1,139 @@
+// RemoveTree of bramah/recipes.h.
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "bramah/batch.h"
+#include "bramah/explanation.h"
+#include "bramah/internal/client/asking.h"
+#include "bramah/internal/client/calls/files.h"
+#include "bramah/internal/client/internal.h"
+#include "bramah/internal/client/outcome_status.h"
+#include "bramah/internal/client/recipes/recipe_steps.h"
+#include "bramah/internal/client/recipes/tree_listing.h"
+#include "bramah/recipes.h"
+#include "core/api/path.h"
+
+namespace bramah {
+namespace {
+
+constexpr size_t kRemovalsInFlightMax = 16;
+
+// The state of a call of RemoveTree. It lists the whole tree, and then removes one level after the other, the deepest first. The
+// cell judges a batch by the state before it, so a directory cannot be in the batch of its children.
+class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
+ public:
+  // With a `fence`, each group of removals is added to a copy of that batch.
+  TreeRemoval(std::shared_ptr<SessionLink> link, std::string_view top, const std::optional<Batch>& fence)
+      : link_(std::move(link)), top_(top), fence_(fence), promise_(PromiseOf<uint64_t>(link_)) {}
+
+  Pending<uint64_t> Begin(Pending<std::vector<Entry>> listing) {
+    promise_.OnCancel([listing] { listing.Cancel(); });
+    listing.Via(nullptr).Then([self = shared_from_this()](const absl::StatusOr<std::vector<Entry>>& nodes) {
+      if (!nodes.ok()) return self->promise_.Set(nodes.status());
+      self->Divide(*nodes);
+      self->link_->Run([self] { self->Next(); });
+    });
+    return Pending<uint64_t>(promise_);
+  }
+
+ private:
+  using Group = std::vector<std::string>;  // the nodes that one request removes
+  using Level = std::vector<Group>;
+
+  void Divide(const std::vector<Entry>& nodes) {
+    levels_.push_back(Level{Group{top_}});
+    for (const Entry& node : nodes) {
+      const size_t depth = 1 + std::ranges::count(node.name, '/');
+      levels_.resize(std::max(levels_.size(), depth + 1));
+      Level& level = levels_[depth];
+      if (level.empty() || level.back().size() == kBatchPartsMax) level.emplace_back();
+      level.back().push_back(MemberName(top_, node.name));
+    }
+  }
+
+  // After a failure it waits for the requests in flight, so that the error can count what they removed.
+  void Next() {
+    if (promise_.done()) return;
+    if (in_flight_ == 0) {
+      if (!failure_.ok()) return promise_.Set(WithProgress(failure_));
+      if (levels_.back().empty()) levels_.pop_back();
+      if (levels_.empty()) return promise_.Set(removed_);
+    }
+    for (Level& level = levels_.back(); failure_.ok() && in_flight_ < kRemovalsInFlightMax && !level.empty(); level.pop_back()) {
+      Remove(level.back());
+    }
+  }
+
+  void Remove(const Group& group) {
+    ++in_flight_;
+    const auto ended = [self = shared_from_this(), group](const auto& result) {
+      self->link_->Run([self, group, status = StatusIn(result)] { self->OnRemoved(group, status); });
+    };
+    if (group.size() == 1 && !fence_.has_value()) return RemoveAt(link_, group.front()).Via(nullptr).Then(ended);
+    Batch batch = fence_.value_or(Batch());
+    for (const std::string& name : group) batch.Remove(name);
+    Internal::Commit(batch, link_).Via(nullptr).Then(ended);
+  }
+
+  // Somebody else may have removed a node in between. That fails its whole batch, so the others are tried singly.
+  void OnRemoved(const Group& group, const absl::Status& status) {
+    --in_flight_;
+    if (status.ok()) {
+      removed_ += group.size();
+    } else if (!absl::IsNotFound(status)) {
+      failure_.Update(status);
+    } else if (group.size() > 1) {
+      for (const std::string& name : group) levels_.back().push_back(Group{name});
+    }
+    Next();
+  }
+
+  // A request that timed out may have removed more.
+  absl::Status WithProgress(const absl::Status& failure) const {
+    if (removed_ == 0) return failure;
+    const Explanation said = Explain(failure);
+    const std::string progress = absl::StrCat("at least ", removed_, removed_ == 1 ? " node was" : " nodes were", " removed");
+    return StatusWith(failure.code(), said.word, absl::StrCat(said.cause, " (", progress, ")"), said.remedy);
+  }
+
+  const std::shared_ptr<SessionLink> link_;
+  const std::string top_;
+  const std::optional<Batch> fence_;
+  const Pending<uint64_t>::Promise promise_;
+  std::vector<Level> levels_;  // by depth; the last is being removed, and has the groups that are not in flight
+  size_t in_flight_ = 0;
+  uint64_t removed_ = 0;
+  absl::Status failure_;  // the first
+};
+
+Pending<uint64_t> BeginTreeRemoval(Session& session, std::string_view path, const std::optional<Batch>& fence) {
+  const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
+  const bool is_root = ParseGlobalName(path).value_or(GlobalName()).path == "/";
+  if (is_root) return Failed<uint64_t>(link, StatusOf(v1::ROOT_IS_PERMANENT, path));
+  return std::make_shared<TreeRemoval>(link, path, fence)->Begin(ListTree(session, path));
+}
+
+}  // namespace
+
+absl::StatusOr<uint64_t> RemoveTree(Session& session, std::string_view path) {
+  return Wait([&] { return RemoveTreeAsync(session, path); });
+}
+
+Pending<uint64_t> RemoveTreeAsync(Session& session, std::string_view path) {
+  return BeginTreeRemoval(session, path, std::nullopt);
+}
+
+absl::StatusOr<uint64_t> RemoveTreeIfHeld(Session& session, std::string_view path, std::string_view sequencer) {
+  return Wait([&] { return RemoveTreeIfHeldAsync(session, path, sequencer); });
+}
+
+Pending<uint64_t> RemoveTreeIfHeldAsync(Session& session, std::string_view path, std::string_view sequencer) {
+  return BeginTreeRemoval(session, path, Batch().IfHeld(sequencer));
+}
+
+}  // namespace bramah
