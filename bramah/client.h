@@ -234,6 +234,13 @@ struct Entry {
   uint64_t instance = 0;
 };
 
+// How the listing of a directory differs from the one before. Each list is sorted by name, and no name is in two of them.
+struct DirectoryChanges {
+  std::vector<Entry> added;
+  std::vector<Entry> changed;  // These were written, or replaced by another node of the same name.
+  std::vector<std::string> removed;
+};
+
 // Inclusive limits on the result of an Add.
 struct Bounds {
   int64_t least = INT64_MIN;
@@ -361,6 +368,11 @@ class Session {
   // members have one ephemeral file each. Any error but kNotFound ends the subscription.
   [[nodiscard]] Subscription FollowDirectory(std::string_view path,
                                              std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell);
+
+  // Does the same, but calls `tell` only with the changes since the call before, which suits large directories. The first call
+  // adds all children. A missing directory counts as empty, and any error ends the subscription.
+  [[nodiscard]] Subscription FollowChanges(std::string_view path,
+                                           std::function<void(const absl::StatusOr<DirectoryChanges>&)> tell);
 
   // Watches an election: calls `tell` with the current leader, and again after each change. There is a leader if the lock is
   // held exclusively and the file has been written since it was granted; otherwise `tell` gets kNotFound. Any other error ends

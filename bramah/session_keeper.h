@@ -71,6 +71,10 @@ class SessionKeeper {
   // Watches a directory across sessions; see Session::FollowDirectory. Each new session reports the listing, even if unchanged.
   [[nodiscard]] Subscription FollowDirectory(std::string_view path,
                                              std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell);
+  // Watches the changes of a directory across sessions; see Session::FollowChanges. After an error, the next session reports what
+  // has changed meanwhile, even if that is nothing.
+  [[nodiscard]] Subscription FollowChanges(std::string_view path,
+                                           std::function<void(const absl::StatusOr<DirectoryChanges>&)> tell);
   // Watches an election across sessions; see Session::FollowLeader.
   [[nodiscard]] Subscription FollowLeader(std::string_view path, std::function<void(const absl::StatusOr<Leader>&)> tell);
 

@@ -9,7 +9,7 @@ Touch DependsOn(const v1::Command& command, const v1::Outcome& outcome) {
   if (outcome.code() == v1::NOT_FOUND && (by_path || (command.kind() == v1::OPEN && !MayCreate(command)))) {
     return {AbsenceId(command.path()), v1::CACHE_ABSENCE};
   }
-  if (outcome.code() != v1::OK) return {};
+  if (outcome.code() != v1::OK || outcome.only_changes()) return {};
   const uint64_t id = CacheId(Position(outcome.instance()));
   const uint32_t children = outcome.directory() ? v1::CACHE_CHILDREN : 0;
   const uint32_t stat = v1::CACHE_STAT | v1::CACHE_LOCK_STATE | children;

@@ -423,6 +423,8 @@ class Cell {
   void Answer(const lock::Node& node, const v1::Command& question, v1::Outcome& outcome) const;
   // The names that a READ_DIR asks for; false if they fit into no answer, and the asker knows no pages.
   bool List(const lock::Node& node, const v1::Command& question, v1::Outcome& outcome) const;
+  // Only those that have changed, if the question allows that. False unless they are all known, and fit into one answer.
+  bool ListChanges(const lock::Node& node, const v1::Command& question, v1::Outcome& outcome) const;
   // Only what cannot change, for whoever keeps the answer would have to be told of the rest.
   static void FillIdentity(const lock::Node& node, v1::Outcome& outcome);
   // What a holder is told of what it has.

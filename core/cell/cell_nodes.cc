@@ -187,7 +187,7 @@ lock::Node& Cell::MakeNode(Entry& entry, const lock::Node& parent, std::string_v
   if (command.permits() > 1) node.lock = lock::LockState(command.permits());
   if (generation_floor_ != 0 || command.permits() > 1) tree_.Refresh(node);
   NoteIfList(node, entry);
-  tree_.TouchChildren(parent.instance, entry.position);
+  tree_.TouchChildren(node, entry.position);
   entry.applied.effect = true;
   return node;
 }
@@ -365,7 +365,7 @@ void Cell::Write(Entry& entry, lock::Node& node, std::string_view contents) {
   tree_.SetContents(node, contents, entry.position, time_);
   ++node.content_generation;
   tree_.Refresh(node);
-  const lock::Node& parent = tree_.TouchChildren(node.parent, entry.position);
+  const lock::Node& parent = tree_.TouchChildren(node, entry.position);
   Tell(node, v1::EVENT_CONTENTS, node.content_generation, entry);
   TellOfChildren(parent, entry);
   NoteIfList(node, entry);

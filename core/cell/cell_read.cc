@@ -45,13 +45,19 @@ void FillStat(const lock::Node& node, v1::Outcome& outcome) {
   outcome.set_lock_waiters(static_cast<uint32_t>(node.lock.waiters().size()));
 }
 
-void FillChild(const lock::Node& node, v1::ChildStat& child) {
+void FillChild(const lock::Node& directory, const lock::Node& node, bool with_stat, v1::ChildStat& child) {
   child.set_name(std::string(BaseName(node.path.view())));
   child.set_directory(node.directory);
   child.set_ephemeral(node.ephemeral);
   child.set_content_length(node.contents.size());
   child.set_content_generation(node.content_generation);
   child.set_instance(node.instance.value());
+  if (with_stat) child.set_acl_read(node.acl->names.read);
+  if (with_stat && node.acl->names.read == directory.acl->names.read) child.set_checksum(node.checksum);
+}
+
+size_t ListingBytesFor(const v1::Command& question) {
+  return question.page_bytes() != 0 ? std::min<size_t>(question.page_bytes(), kListingBytesMax) : kListingBytesMax;
 }
 
 // What the latest child adds to the encoded answer.
@@ -178,7 +184,7 @@ void Cell::Answer(const lock::Node& node, const v1::Command& question, v1::Outco
       break;
     case v1::READ_DIR:
       if (!node.directory) return outcome.set_code(v1::NOT_A_DIRECTORY);
-      if (!List(node, question, outcome)) return outcome.set_code(v1::TOO_LARGE);
+      if (!ListChanges(node, question, outcome) && !List(node, question, outcome)) return outcome.set_code(v1::TOO_LARGE);
       FillChildren(node, outcome);
       break;
     default:
@@ -191,14 +197,11 @@ void Cell::Answer(const lock::Node& node, const v1::Command& question, v1::Outco
 bool Cell::List(const lock::Node& node, const v1::Command& question, v1::Outcome& outcome) const {
   const lock::NodeExtras::Children& children = node.children();
   const bool paged = question.page_bytes() != 0;
-  const size_t most = paged ? std::min<size_t>(question.page_bytes(), kListingBytesMax) : kListingBytesMax;
+  const size_t most = ListingBytesFor(question);
   size_t bytes = 0;
   for (auto at = children.upper_bound(question.after()); at != children.end(); ++at) {
     v1::ChildStat& child = *outcome.add_children();
-    const lock::Node& listed = *tree_.Find(at->second);
-    FillChild(listed, child);
-    if (question.with_stat()) child.set_acl_read(listed.acl->names.read);
-    if (question.with_stat() && listed.acl->names.read == node.acl->names.read) child.set_checksum(listed.checksum);
+    FillChild(node, *tree_.Find(at->second), question.with_stat(), child);
     bytes += EncodedBytes(child);
     if (bytes <= most || (paged && outcome.children_size() == 1)) continue;
     outcome.mutable_children()->RemoveLast();
@@ -207,6 +210,30 @@ bool Cell::List(const lock::Node& node, const v1::Command& question, v1::Outcome
     return paged;
   }
   return true;
+}
+
+// A read by path is excluded, because a proxy shares its answer among clients. More changes than a directory may have children
+// are no shorter than its listing.
+bool Cell::ListChanges(const lock::Node& node, const v1::Command& question, v1::Outcome& outcome) const {
+  if (!question.has_since() || question.kind() != v1::READ_DIR || !question.after().empty()) return false;
+  const Position since(question.since());
+  const std::optional<std::vector<std::string_view>> names =
+      since >= node.children_changed() ? std::vector<std::string_view>()
+                                       : tree_.recent_changes().NamesSince(node.instance, since, limits_->children_max);
+  if (!names.has_value()) return false;
+  size_t bytes = 0;
+  for (const std::string_view name : *names) {
+    v1::ChildStat& child = *outcome.add_children();
+    if (const auto listed = node.children().find(name); listed != node.children().end()) {
+      FillChild(node, *tree_.Find(listed->second), question.with_stat(), child);
+    } else {
+      child.set_name(std::string(name));
+    }
+    bytes += EncodedBytes(child);
+  }
+  outcome.set_only_changes(bytes <= ListingBytesFor(question));
+  if (!outcome.only_changes()) outcome.clear_children();
+  return outcome.only_changes();
 }
 
 void Cell::ReadNode(Position instance, const v1::Command& question, v1::Outcome& outcome) const {

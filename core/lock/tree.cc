@@ -140,7 +140,7 @@ Node& Tree::Create(Position instance, Time at, Position parent, std::string_view
   node.changed_at = at;
   Refresh(node);
   ++Find(parent)->MutableExtras().children_made;
-  TouchChildren(parent, instance);
+  TouchChildren(node, instance);
   return node;
 }
 
@@ -169,9 +169,10 @@ Node& Tree::Restore(Position instance, Position parent, std::string_view name, c
   return node;
 }
 
-Node& Tree::TouchChildren(Position parent, Position now) {
-  Node& node = *Find(parent);
+Node& Tree::TouchChildren(const Node& child, Position now) {
+  Node& node = *Find(child.parent);
   NodeExtras& extras = node.MutableExtras();
+  recent_changes_.Add(node.instance, extras.children_changed, NameOf(child));
   extras.children_changed = std::max(extras.children_changed, now);
   Refresh(node);
   return node;
@@ -180,7 +181,7 @@ Node& Tree::TouchChildren(Position parent, Position now) {
 void Tree::Remove(Position instance, Position now) {
   const Node* node = Find(instance);
   BRAMAH_CHECK(node != nullptr && instance != root_ && node->children().empty());
-  Node& above = TouchChildren(node->parent, now);
+  Node& above = TouchChildren(*node, now);
   above.MutableExtras().children.erase(NameOf(*node));
   Disown(*node);
   digest_ -= node->digest;

@@ -18,6 +18,7 @@
 #include "core/base/time.h"
 #include "core/lock/acl.h"
 #include "core/lock/lock_state.h"
+#include "core/lock/recent_changes.h"
 
 namespace bramah::lock {
 
@@ -99,8 +100,8 @@ class Tree {
                 AclPtr acl);
   // Removes a node without children at entry `now`. REQUIRES: it is not the root.
   void Remove(Position instance, Position now);
-  // A child of `parent` was written at entry `now`. Returns the parent.
-  Node& TouchChildren(Position parent, Position now);
+  // `child` was created, written or removed at entry `now`. Returns its directory.
+  Node& TouchChildren(const Node& child, Position now);
   // By entry `now`, at cluster time `at`.
   void SetContents(Node& node, std::string_view bytes, Position now, Time at);
   void SetAcl(Node& node, AclPtr acl);
@@ -116,6 +117,7 @@ class Tree {
   }
   // The nodes whose lock is held, by path. The keys are the nodes' own paths, not copies.
   const absl::btree_map<std::string_view, Position>& locked() const { return locked_; }
+  const RecentChanges& recent_changes() const { return recent_changes_; }
   // The nodes that a session owns.
   const absl::btree_set<Position>& OwnedBy(SessionId session) const;
 
@@ -140,6 +142,7 @@ class Tree {
   uint64_t acl_bytes_ = 0;
   absl::btree_map<SessionId, absl::btree_set<Position>> owned_;  // no empty sets
   uint64_t digest_ = 0;
+  RecentChanges recent_changes_;
   // What Resolve found last, by a hash of the path. A hint counts only if its node still has that path, so none is ever removed.
   mutable std::vector<Position> hints_;
 };

@@ -49,7 +49,7 @@ TEST(Tree, RemovedNameIsFreeAndTheDigestForgetsIt) {
   tree.Remove(Position(101), Position(102));
   EXPECT_EQ(tree.digest(), tree.DigestSlow());
   Tree touched(kRoot);
-  Node& root = touched.TouchChildren(kRoot, Position(102));
+  Node& root = touched.TouchChildren(*touched.Find(kRoot), Position(102));
   root.MutableExtras().children_made = 1;
   touched.Refresh(root);
   EXPECT_EQ(tree.digest(), touched.digest()) << "what remains is when the children changed, and how many there were";
@@ -104,8 +104,8 @@ TEST(Tree, ADirectoryKnowsWhenItsChildrenLastChanged) {
   EXPECT_EQ(tree.Resolve("/a")->children_changed(), Position(102));
   tree.Remove(Position(102), Position(103));
   EXPECT_EQ(tree.Resolve("/a")->children_changed(), Position(103));
-  tree.TouchChildren(Position(101), Position(102));
-  EXPECT_EQ(tree.Resolve("/a")->children_changed(), Position(103)) << "it does not go back";
+  tree.TouchChildren(tree.Create(Position(104), 0, Position(101), "c", kFile, "", kAcl), Position(102));
+  EXPECT_EQ(tree.Resolve("/a")->children_changed(), Position(104)) << "it does not go back";
 }
 
 // [D-45]

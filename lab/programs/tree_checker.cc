@@ -22,6 +22,26 @@ void TreeChecker::CheckLoad(Find find, const std::string& top, uint64_t began) c
   Expect(world_, "library.tree", wrong.empty(), reader_.client() + " has loaded a tree, but " + wrong);
 }
 
+void TreeChecker::CheckListing(const std::string& directory, const std::vector<Entry>& listing) const {
+  bool had = false;
+  for (uint64_t moment = history_.moment() + 1; moment > 0 && !had; --moment) had = HadListing(directory, listing, moment - 1);
+  Expect(world_, "library.tree", had, reader_.client() + " shows a listing that " + directory + " never had");
+}
+
+bool TreeChecker::HadListing(const std::string& directory, const std::vector<Entry>& listing, uint64_t moment) const {
+  size_t children = 0;
+  for (const std::string& path : history_.Below(directory)) {
+    const sim::NodeState& state = *std::ranges::find_if(history_.Of(path), [=](const auto& each) { return each.to > moment; });
+    if (state.instance == 0 || ParentPath(path) != directory) continue;
+    ++children;
+    const auto shows = [&](const Entry& entry) {
+      return entry.name == BaseName(path) && entry.instance == state.instance && entry.generation == state.generation;
+    };
+    if (std::ranges::none_of(listing, shows)) return false;
+  }
+  return children == listing.size();
+}
+
 std::string TreeChecker::FindDifference(Find find, const std::string& top, uint64_t until) const {
   for (const std::string& path : history_.Below(top)) {
     const sim::NodeState& now = history_.Now(path);

@@ -6,6 +6,8 @@
 //
 // A restore needs no exemption, because the history records the restored state as a later one. CheckChange does not judge
 // removals. The program in trees.cc also checks that a cache does not call itself OK in jeopardy.
+//
+// The same promise covers the listings that FollowDirectory and FollowChanges report.
 #ifndef BRAMAH_LAB_PROGRAMS_TREE_CHECKER_H_
 #define BRAMAH_LAB_PROGRAMS_TREE_CHECKER_H_
 
@@ -13,6 +15,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "bramah/tree_cache.h"
@@ -33,6 +36,10 @@ class TreeChecker {
   void CheckChange(const std::string& path, const TreeCache::Node& node);
   // Judges a cache of the directory `top` that has just finished a load, which began at the moment `began` of the history.
   void CheckLoad(Find find, const std::string& top, uint64_t began) const;
+  // Judges a listing of `directory` that a follower has reported: the directory must have had it at some moment.
+  void CheckListing(const std::string& directory, const std::vector<Entry>& listing) const;
+  // Whether the directory had this listing at that moment. A missing directory has no children.
+  bool HadListing(const std::string& directory, const std::vector<Entry>& listing, uint64_t moment) const;
 
   // Describes the first node in which a cache of `top` differs from what everyone may read in the cell now. Returns "" if there
   // is none. Leaves out the nodes that have changed after the moment `until`.

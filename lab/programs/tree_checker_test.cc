@@ -53,6 +53,21 @@ TEST_F(TreeCheckerTest, ReportsAReturnToAnEarlierState) {
   EXPECT_EQ(Reported(), "library.tree: a TreeCache shows '1' at /top/f, which is not a later state");
 }
 
+TEST_F(TreeCheckerTest, ReportsAListingThatJoinsTwoMoments) {
+  const auto entry_of = [this](const std::string& name) {
+    Write("/top/" + name, "");
+    const sim::NodeState& state = history().Now("/top/" + name);
+    return Entry{.name = name, .generation = state.generation, .instance = state.instance};
+  };
+  const Entry first = entry_of("a");
+  const Entry rewritten = entry_of("a");
+  const Entry later = entry_of("b");
+  for (const std::vector<Entry>& had : {std::vector<Entry>{}, {first}, {rewritten, later}}) checker_.CheckListing("/top", had);
+  EXPECT_EQ(Reported(), "");
+  checker_.CheckListing("/top", {first, later});
+  EXPECT_EQ(Reported(), "library.tree: c1 shows a listing that /top never had");
+}
+
 TEST_F(TreeCheckerTest, ReportsContentsThatTheCellNeverHeld) {
   TreeCache::Node node = WriteFile("1");
   node.contents = "2";

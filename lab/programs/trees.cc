@@ -5,6 +5,8 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <ranges>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "bramah/recipes.h"
@@ -121,7 +123,7 @@ class TreeReader : public TreeProgram {
   static constexpr absl::Duration kRecheck = absl::Seconds(2);
 
   void FindWaits() override { AllowAfterAclChange(kTop, kRecheck); }
-  size_t HandlesMax() const override { return HandlesFor(kTop) + HandlesFor(kFlux) + files_.size(); }
+  size_t HandlesMax() const override { return HandlesFor(kTop) + HandlesFor(kFlux) + files_.size() + listings_.size(); }
 
   // The tree changes while it is loaded. A load is complete if it has each node that has not changed since it began.
   void Reload() {
@@ -145,6 +147,9 @@ class TreeReader : public TreeProgram {
     for (const auto& [name, contents] : followed_) {
       if (contents != history().Now(absl::StrCat(kFlux, "/", name)).contents) wrong = "it has missed a change of " + name;
     }
+    for (const std::vector<Entry>& listing : {listed_, ListingByChanges()}) {
+      if (!checker_.HadListing(kFlux, listing, history().moment())) wrong = "it has missed a change of a listing";
+    }
     return Await("library.converges", wrong.empty(), wrong);
   }
 
@@ -156,6 +161,24 @@ class TreeReader : public TreeProgram {
     return keeper_.Follow(absl::StrCat("/ls/local", kFlux, "/", name),
                           [this, name](const absl::StatusOr<File>& file) { followed_[name] = file.ok() ? file->contents : ""; });
   }
+
+  void OnListed(const absl::StatusOr<std::vector<Entry>>& listing) {
+    if (!listing.ok() && !absl::IsNotFound(listing.status())) return;
+    listed_ = listing.value_or(std::vector<Entry>());
+    checker_.CheckListing(kFlux, listed_);
+  }
+
+  void OnChanges(const absl::StatusOr<DirectoryChanges>& changes) {
+    if (!changes.ok()) return;
+    bool fit = true;
+    for (const Entry& entry : changes->added) fit = children_.insert_or_assign(entry.name, entry).second && fit;
+    for (const Entry& entry : changes->changed) fit = !children_.insert_or_assign(entry.name, entry).second && fit;
+    for (const std::string& name : changes->removed) fit = children_.erase(name) == 1 && fit;
+    Expect(world_, "library.tree", fit, program_.client() + " is told of changes that do not fit the earlier ones");
+    checker_.CheckListing(kFlux, ListingByChanges());
+  }
+
+  std::vector<Entry> ListingByChanges() const { return std::ranges::to<std::vector>(std::views::values(children_)); }
 
   TreeChecker checker_{world_, program_};
   std::map<std::string, std::string> told_;
@@ -171,6 +194,11 @@ class TreeReader : public TreeProgram {
   uint64_t loads_ = 0;
   std::map<std::string, std::string> followed_;
   std::array<Subscription, 2> files_ = {Follow("a"), Follow("d/a")};
+  std::vector<Entry> listed_;
+  std::map<std::string, Entry> children_;  // by the changes
+  std::array<Subscription, 2> listings_ = {
+      keeper_.FollowDirectory(absl::StrCat("/ls/local", kFlux), std::bind_front(&TreeReader::OnListed, this)),
+      keeper_.FollowChanges(absl::StrCat("/ls/local", kFlux), std::bind_front(&TreeReader::OnChanges, this))};
 };
 
 }  // namespace

@@ -11,14 +11,14 @@ LAST = 2**64 - 1
 
 PENDING, OK = -1, 0
 CACHE, ONLY_STALE, FORMER_IS_GONE, SHARED, TRY, EPHEMERAL, PARENTS, STALE, COMPARE, BOUNDED = (1 << bit for bit in range(10))
-FOLLOW_FILE, FOLLOW_DIRECTORY, FOLLOW_LEADER, FOLLOW_STATE = range(1, 5)
+FOLLOW_FILE, FOLLOW_DIRECTORY, FOLLOW_LEADER, FOLLOW_STATE, FOLLOW_CHANGES = range(1, 6)
 (STEP_IF_HELD, STEP_IF_ABSENT, STEP_IF_UNCHANGED, STEP_IF_CONTAINS, STEP_CREATE, STEP_CREATE_DIRECTORY, STEP_WRITE, STEP_ADD,
  STEP_REMOVE, STEP_OTHERWISE) = range(1, 11)
 
 FIELDS = {name: number for number, name in enumerate(start=1, iterable="""
     contents generation checksum name directory ephemeral size instance children holder_count waiter_count shared fence permit
     permits acl_read acl_write acl_change acl_generation written_at value otherwise sequencer address state left why late lease
-    session token cell_id path delay principal waits age process_id""".split())}
+    session token cell_id path delay principal waits age process_id added""".split())}
 
 
 class Code(enum.IntEnum):

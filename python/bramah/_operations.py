@@ -194,6 +194,11 @@ def follow_directory(self: Client, path: str) -> Watch[list[values.Entry] | None
     return self._follow(c.FOLLOW_DIRECTORY, check.text(path), values.entries, None)
 
 
+def follow_changes(self: Client, path: str) -> Watch[values.DirectoryChanges]:
+    """Subscribes to the changes of a directory's listing. The first value adds all children; a missing directory has none."""
+    return self._follow(c.FOLLOW_CHANGES, check.text(path), values.directory_changes, values.DirectoryChanges([], [], []))
+
+
 def follow_leader(self: Client, path: str) -> Watch[values.Leader | None]:
     """Subscribes to an election's leader; None while there is none."""
     return self._follow(c.FOLLOW_LEADER, check.text(path), values.leader, None)

@@ -24,6 +24,13 @@ class Entry(NamedTuple):
     instance: int
 
 
+class DirectoryChanges(NamedTuple):
+    """How a directory's listing differs from the one before. A child counts as changed if it was written or replaced."""
+    added: list[Entry]
+    changed: list[Entry]
+    removed: list[str]
+
+
 class Stat(NamedTuple):
     """A node's metadata, with its lock's state and its ACL names. `written_at` is the log position of the last write."""
     directory: bool
@@ -173,6 +180,16 @@ def entries(call: Handle) -> list[Entry]:
     flags = [map(bool, _numbers(call, name)) for name in ["directory", "ephemeral"]]
     numbers = [_numbers(call, name) for name in ["size", "generation", "instance"]]
     return list(map(Entry._make, zip(_texts(call, "name"), *flags, *numbers)))
+
+
+def directory_changes(call: Handle) -> DirectoryChanges:
+    changes = DirectoryChanges([], [], [])
+    for entry, is_added in zip(entries(call), _numbers(call, "added")):
+        if entry.instance == 0:
+            changes.removed.append(entry.name)
+        else:
+            (changes.added if is_added else changes.changed).append(entry)
+    return changes
 
 
 def locks(call: Handle) -> list[LockInfo]:

@@ -286,6 +286,7 @@ class Session(_Closing, BaseSession):
     commit = _waiting(operations.commit)
     follow = _following(operations.follow)
     follow_directory = _following(operations.follow_directory)
+    follow_changes = _following(operations.follow_changes)
     follow_leader = _following(operations.follow_leader)
     follow_state = _following(operations.follow_state)
 
@@ -316,6 +317,7 @@ class Keeper(_Closing, BaseKeeper):
     join = _following(operations.keep_joining)
     follow = _following(operations.follow)
     follow_directory = _following(operations.follow_directory)
+    follow_changes = _following(operations.follow_changes)
     follow_leader = _following(operations.follow_leader)
     follow_state = _following(operations.follow_state)
 

@@ -168,6 +168,29 @@ def test_the_end_of_a_session_ends_its_subscriptions_and_its_locks(session, top)
             lock.release()
 
 
+def test_a_slow_reader_of_changes_misses_none(session, top):
+    def names(changes):
+        return [entry.name for entry in changes.added], [entry.name for entry in changes.changed], changes.removed
+
+    for name in "ab":
+        session.write(f"{top}/d/{name}", b"1", parents=True)
+    with session.follow_changes(top + "/d") as changes, session.follow_directory(top + "/d") as listings:
+        assert names(next(changes)) == (["a", "b"], [], [])
+        session.write(top + "/d/a", b"2")
+        assert names(next(changes)) == ([], ["a"], [])
+        view = {entry.name: entry for entry in session.list(top + "/d")}
+        for name in "cdez":
+            session.write(f"{top}/d/{name}", b"1")
+            session.remove(f"{top}/d/{'b' if name == 'z' else name}")
+        wanted = session.list(top + "/d")
+        assert any(listing == wanted for listing in listings)
+        while list(view.values()) != wanted:
+            added, changed, removed = changes.next(timeout=60)
+            view.update({entry.name: entry for entry in added + changed})
+            for name in removed:
+                del view[name]
+
+
 def test_subscriptions_follow_leaders_and_groups_until_they_are_closed(session, top):
     with session.follow_leader(top + "/primary") as leaders, session.follow_directory(top + "/group") as groups:
         assert (next(leaders), next(groups)) == (None, None)

@@ -85,6 +85,11 @@ void Copier::Finish(const Job& job) {
   Continue();
 }
 
+void Copier::PushWhole(const Job& job) {
+  if (const auto found = directories_.find(job.directory); found != directories_.end()) found->second.compares_all = true;
+  queue_.Push(job);
+}
+
 void Copier::Watch(const Job& job) {
   const auto on_event = [this, directory = job.directory](const Happening& happening) {
     const auto found = directories_.find(directory);
@@ -101,21 +106,71 @@ void Copier::Watch(const Job& job) {
         const bool limited = Explain(watch.status()).word == "too_many_handles";
         if (!watch.ok() && !limited) return Missed(job, watch.status());
         if (watch.ok() && directories_.contains(job.directory)) directories_.at(job.directory).watch = *std::move(watch);
-        List(job);
+        ListAll(job);
       }));
 }
 
+// What is left out or denied has no event, so such a directory is always compared whole. So is one in which a status file has
+// changed, for that decides about its neighbour.
 void Copier::List(const Job& job) {
-  Pending<Listing> copy = ListDetailed(target(), PathOf(settings().target, job.directory));
+  const Directory& directory = directories_.at(job.directory);
+  const bool is_plain = directory.left_out == 0 && directory.denied.ok() && !directory.compares_all;
+  if (job.scans || !is_plain || !directory.watch.has_value() || !directory.compared_as_of.has_value()) return ListAll(job);
+  ListDetailedSince(*directory.watch, *directory.compared_as_of)
+      .Then(WhileAlive([this, job](const absl::StatusOr<DetailedListing>& changes) {
+        if (!changes.ok() || !changes->only_changes) return ListAll(job);
+        ListCopiesOf(job, *changes);
+      }));
+}
+
+void Copier::ListAll(const Job& job) {
+  if (const auto found = directories_.find(job.directory); found != directories_.end()) {
+    found->second.compared_as_of.reset();
+    found->second.compares_all = false;
+  }
+  Pending<DetailedListing> copy = ListDetailed(target(), PathOf(settings().target, job.directory));
   ListDetailed(source(), PathOf(settings().source, job.directory))
-      .Then(WhileAlive([this, job, copy](absl::StatusOr<Listing> listed) {
+      .Then(WhileAlive([this, job, copy](absl::StatusOr<DetailedListing> listed) {
         if (!listed.ok()) return Missed(job, listed.status());
-        const auto wanted = std::make_shared<Listing>(*std::move(listed));
-        Pending(copy).Then(WhileAlive([this, job, wanted](const absl::StatusOr<Listing>& present) {
+        const auto wanted = std::make_shared<Listing>(std::move(listed->entries));
+        Pending(copy).Then(WhileAlive([this, job, wanted, as_of = listed->as_of](const absl::StatusOr<DetailedListing>& present) {
           if (!present.ok() && !(dry() && HasChanged(present.status()))) return Missed(job, present.status());
-          FindCopies(job, wanted, 0, [this, job, wanted, present] { Compare(job, *wanted, present.value_or(Listing())); });
+          FindCopies(job, wanted, 0, [=, this] { Compare(job, *wanted, present.ok() ? present->entries : Listing(), as_of); });
         }));
       }));
+}
+
+// The empty name stands for the directory itself, which somebody may have removed from the target.
+void Copier::ListCopiesOf(const Job& job, const DetailedListing& changes) {
+  std::vector<std::string> names = changes.removed;
+  for (const DetailedEntry& entry : changes.entries) names.push_back(entry.name);
+  const auto is_status = [](const std::string& name) { return name.ends_with(kStatusSuffix); };
+  if (names.size() > kReadsMax || std::ranges::any_of(names, is_status)) return ListAll(job);
+  names.emplace_back();
+  struct Found {
+    DetailedListing changes;
+    size_t unanswered;
+    Listing present = {};
+    bool failed = false;
+  };
+  const auto found = std::make_shared<Found>(changes, names.size());
+  const auto take = [this, job, found](const std::string& name, const absl::StatusOr<Stat>& copy) {
+    if (name.empty()) {
+      found->failed = found->failed || !copy.ok() || !copy->directory;
+    } else if (copy.ok()) {
+      found->present.push_back({name, copy->directory, copy->size, copy->acl.read, copy->checksum});
+    } else if (!absl::IsNotFound(copy.status())) {
+      found->failed = true;
+    }
+    if (--found->unanswered > 0) return;
+    found->failed ? ListAll(job) : Compare(job, found->changes.entries, found->present, found->changes.as_of);
+  };
+  // A call that fails at once destroys this object.
+  const auto ask = WhileAlive([this, job, take](const std::string& name) {
+    const std::string path = PathOf(settings().target, name.empty() ? job.directory : ChildOf(job.directory, name));
+    target().GetStatAsync(path).Then(WhileAlive(std::bind_front(take, name)));
+  });
+  for (const std::string& name : names) ask(name);
 }
 
 void Copier::Missed(const Job& job, const absl::Status& status) {
@@ -126,7 +181,7 @@ void Copier::Missed(const Job& job, const absl::Status& status) {
   } else {
     Forget(job.directory);
     // If the parent's job may not create it, another one would not either.
-    if (parent != directories_.end() && parent->second.denied.ok()) queue_.Push({parent->first, job.scans, job.urgent});
+    if (parent != directories_.end() && parent->second.denied.ok()) PushWhole({parent->first, job.scans, job.urgent});
   }
   Finish(job);
 }
@@ -150,8 +205,9 @@ void Copier::FindCopies(const Job& job, const std::shared_ptr<Listing>& wanted, 
   }));
 }
 
-void Copier::Compare(const Job& job, const Listing& wanted, const Listing& present) {
+void Copier::Compare(const Job& job, const Listing& wanted, const Listing& present, uint64_t as_of) {
   if (!directories_.contains(job.directory)) return Finish(job);
+  directories_.at(job.directory).compared_as_of = as_of;
   directories_.at(job.directory).denied = absl::OkStatus();
   uint64_t& left_out = directories_.at(job.directory).left_out = 0;
   std::map<std::string, const DetailedEntry*> unmatched;
@@ -184,7 +240,7 @@ void Copier::Compare(const Job& job, const Listing& wanted, const Listing& prese
   const Next descend = [this, job, to_compare] {
     for (const std::string& name : directories_.contains(job.directory) ? to_compare : std::vector<std::string>()) {
       directories_.try_emplace(name);
-      queue_.Push({name, job.scans, job.urgent && !job.scans});
+      PushWhole({name, job.scans, job.urgent && !job.scans});
     }
     Finish(job);
   };
@@ -197,9 +253,9 @@ void Copier::RemoveTrees(const Job& job, const Changes& trees, const Changes& re
   if (trees.empty()) return Apply(job, std::make_shared<Changes>(replacements), next);
   if (std::any_of(trees.begin(), trees.end(), [this](const Change& tree) { return queue_.IsBusyAt(tree.name); }))
     return settings().after(kBusyPause, WhileAlive([=, this] { RemoveTrees(job, trees, replacements, next); }));
-  ListDetailed(source(), PathOf(settings().source, job.directory)).Then(WhileAlive([=, this](const absl::StatusOr<Listing>& now) {
+  ListDetailed(source(), PathOf(settings().source, job.directory)).Then(WhileAlive([=, this](const auto& now) {
     if (!now.ok()) return Missed(job, now.status());
-    const auto wanted = std::make_shared<Listing>(*now);
+    const auto wanted = std::make_shared<Listing>(now->entries);
     FindCopies(job, wanted, 0, [=, this] {
       std::set<std::string> kept;
       for (const DetailedEntry& entry : *wanted) {
@@ -208,7 +264,7 @@ void Copier::RemoveTrees(const Job& job, const Changes& trees, const Changes& re
       const auto is_back = [&kept](const Change& one) { return one.kind != Change::kMakeDirectory && kept.contains(one.name); };
       const auto gone = std::make_shared<Changes>(trees);
       const auto instead = std::make_shared<Changes>(replacements);
-      if (std::erase_if(*gone, is_back) + std::erase_if(*instead, is_back) > 0) queue_.Push(job);
+      if (std::erase_if(*gone, is_back) + std::erase_if(*instead, is_back) > 0) PushWhole(job);
       Apply(job, gone, [=, this] { Apply(job, instead, next); });
     });
   }));
@@ -226,7 +282,8 @@ void Copier::Apply(const Job& job, const std::shared_ptr<Changes>& changes, cons
   const Next ended = [running, go_on] {
     if (--*running == 0) go_on();
   };
-  const Next start = WhileAlive([=, this] { ApplyChunks(job, changes, ended); });  // a call that fails at once destroys this object
+  // A call that fails at once destroys this object.
+  const Next start = WhileAlive([=, this] { ApplyChunks(job, changes, ended); });
   for (size_t i = 0; i < kChunksInFlight; ++i) start();
 }
 
@@ -285,12 +342,12 @@ bool Copier::IsBlocked(const std::string& name) const {
 
 // A Batch is judged by the state before it, so children go in earlier ones than their directory.
 void Copier::Empty(const Job& job, const std::string& directory, const Next& next) {
-  ListDetailed(target(), PathOf(settings().target, directory)).Then(WhileAlive([=, this](const absl::StatusOr<Listing>& present) {
+  ListDetailed(target(), PathOf(settings().target, directory)).Then(WhileAlive([=, this](const auto& present) {
     if (!present.ok() && !absl::IsPermissionDenied(present.status())) return Fail(present.status());
     NoteDenied(job, present.status());
     if (dry() && !present.ok()) denied_names_.insert(directory);
     const auto changes = std::make_shared<Changes>();
-    for (const DetailedEntry& entry : present.value_or(Listing())) {
+    for (const DetailedEntry& entry : present.value_or(DetailedListing()).entries) {
       changes->push_back({entry.directory ? Change::kRemoveTree : Change::kRemove, ChildOf(directory, entry.name)});
     }
     Apply(job, changes, next);
@@ -333,7 +390,7 @@ void Copier::Commit(const Job& job, const Changes& changes, const Next& next) {
     if (change.kind == Change::kCopy) {
       if (!file.ok() && !HasChanged(file.status())) return Fail(file.status());
       if (!file.ok() || file->read_acl != claim_.read_acl() || bytes + file->contents.size() > kBytesPerBatch) {
-        queue_.Push(job);
+        PushWhole(job);
         continue;
       }
       bytes += file->contents.size();

@@ -41,6 +41,9 @@ class Copier final : public Task {
     std::optional<Handle> watch;
     uint64_t left_out = 0;
     absl::Status denied;  // the first change that its latest job could not make
+    // The source's listing that its latest job compared. The next job needs only the later changes.
+    std::optional<uint64_t> compared_as_of;
+    bool compares_all = false;  // The next job must do so nevertheless.
   };
   struct Change {
     enum Kind : uint8_t { kRemove, kRemoveTree, kMakeDirectory, kCopy };
@@ -59,13 +62,18 @@ class Copier final : public Task {
   void Continue();
   void Report(bool scanned);
   void Finish(const Job& job);
+  // Queues a job that compares the whole directory.
+  void PushWhole(const Job& job);
 
   // The steps of a job.
   void Watch(const Job& job);
   void List(const Job& job);
+  void ListAll(const Job& job);
+  // Reads the metadata of the changed children in the target, and compares only those.
+  void ListCopiesOf(const Job& job, const DetailedListing& changes);
   // Leaves out copies of the target, by the status files in `wanted` from index `next` on.
   void FindCopies(const Job& job, const std::shared_ptr<Listing>& wanted, size_t next, const Next& found);
-  void Compare(const Job& job, const Listing& wanted, const Listing& present);
+  void Compare(const Job& job, const Listing& wanted, const Listing& present, uint64_t as_of);
   // Carries out the changes, which are of different nodes, and then calls `next`.
   void Apply(const Job& job, const std::shared_ptr<Changes>& changes, const Next& next);
   // Takes one chunk after the other from the changes, up to the removal of a tree. Several of these calls share the changes.

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "bramah/batch.h"
 #include "bramah/recipes.h"
 #include "bramah/testing/wired_library.h"
 #include "gtest/gtest.h"
@@ -45,7 +46,8 @@ TEST(MirrorTest, CopiesAndRemovesWhatTakesManyBatches) {
   Session writer = wired.Open("bob");
   const auto contents_of = [](int file) { return std::to_string(file) + std::string(file % 30 == 0 ? 200'000 : 10, '.'); };
   for (int i = 0; i < 400; ++i) {
-    ASSERT_TRUE(wired.Await(writer.WriteAsync("/ls/local/source/d/" + std::to_string(i), contents_of(i), {.parents = true})).ok());
+    const std::string path = "/ls/local/source/d/" + std::to_string(i);
+    ASSERT_TRUE(wired.Await(writer.WriteAsync(path, contents_of(i), {.parents = true})).ok());
   }
   SessionKeeper keeper = SessionKeeper::Start(WiredLibrary::OptionsOf("ann")).value();
   const Mirror mirror(keeper, keeper, WithoutRescans());
@@ -56,6 +58,25 @@ TEST(MirrorTest, CopiesAndRemovesWhatTakesManyBatches) {
   ASSERT_TRUE(wired.Await(RemoveTreeAsync(writer, "/ls/local/source/d")).ok());
   wired.Pass(absl::Seconds(1));
   EXPECT_FALSE(wired.cell().Exists("/copy/d"));
+}
+
+TEST(MirrorTest, AChangeInALargeDirectoryTakesFewBytes) {
+  WiredLibrary wired;
+  Session writer = wired.Open("bob");
+  for (int i = 0; i < 500; ++i) {
+    ASSERT_TRUE(wired.Await(writer.WriteAsync("/ls/local/source/" + std::to_string(i), "old", {.parents = true})).ok());
+  }
+  SessionKeeper keeper = SessionKeeper::Start(WiredLibrary::OptionsOf("ann")).value();
+  const Mirror mirror(keeper, keeper, WithoutRescans());
+  wired.Pass(absl::Seconds(1));
+  const uint64_t before = wired.loop().cell().bytes_to_clients();
+  const Batch batch = Batch().Write("/ls/local/source/1", "new").Remove("/ls/local/source/2").Create("/ls/local/source/more");
+  ASSERT_TRUE(wired.Await(batch.CommitAsync(writer)).ok());
+  wired.Settle();
+  EXPECT_LT(wired.loop().cell().bytes_to_clients() - before, 2'000U);
+  EXPECT_EQ(wired.Await(writer.ReadAsync("/ls/local/copy/1")).value().contents, "new");
+  EXPECT_FALSE(wired.cell().Exists("/copy/2"));
+  EXPECT_TRUE(wired.cell().Exists("/copy/3") && wired.cell().Exists("/copy/more"));
 }
 
 TEST(MirrorTest, AStandbyJudgesTheTargetAgainWhenItGetsTheLock) {

@@ -110,7 +110,7 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"library.leader", "SessionKeeper::Lead: one leader at a time, with rising fencing tokens and a loss between elections"},
     {"library.guard", "bramah lock: a command is dead before another one gets its lock"},
     {"library.order", "pipelined calls on a path take effect in order, and a call that is given up ends"},
-    {"library.tree", "a TreeCache holds only what the cell once held, and goes back only with a restore"},
+    {"library.tree", "followers show only what the cell once held, and a TreeCache goes back only with a restore"},
     {"library.converges", "a keeper that awaits no answer has a session, stands, and shows the cell's state"},
     {"mirror.claim",
      "bramah mirror: it guards each change, keeps to the source, target and ACL that it has claimed, and copies no own copy"},

@@ -440,12 +440,17 @@ void History::Listed(Operation operation, const Pending& pending, const v1::Outc
   for (const v1::ChildStat& child : outcome.children()) {
     operation.kind = Operation::kSee;
     const std::string path = absl::StrCat(pending.path == "/" ? "" : pending.path, "/", child.name());
+    if (child.instance() == 0 && outcome.only_changes()) {
+      Add(path, listing.operation);
+      continue;
+    }
     operation.ephemeral = child.ephemeral() || owned_.contains(path);  // a listing does not say who owns what
     operation.instance = child.instance();
     operation.generation = child.content_generation();
     Add(path, operation);
     listing.names.push_back(child.name());
   }
+  if (outcome.only_changes()) return;
   std::sort(listing.names.begin(), listing.names.end());
   listings_[pending.path].push_back(std::move(listing));
 }

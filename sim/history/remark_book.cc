@@ -149,7 +149,7 @@ RemarkBook::Anomaly RemarkBook::Read(Remark remark, bool paged, std::string_view
   }
   if (kind == v1::OPEN || kind == v1::READ_DIR) remark.children = ChildrenOf(kind, outcome);
   Add(path, remark);
-  return stat || (kind == v1::READ_DIR && !paged) ? Impossible(kind, outcome) : std::nullopt;
+  return stat || (kind == v1::READ_DIR && !paged && !outcome.only_changes()) ? Impossible(kind, outcome) : std::nullopt;
 }
 
 void RemarkBook::Sequenced(const std::string& sequencer, Remark remark, v1::Code code) {

@@ -10,8 +10,8 @@ waivers=${WAIVERS:-tools/structure/waivers.txt}
 
 # Standard headers that compute. One line of blanks-separated names; what is missing here is refused.
 standard=" algorithm array bit bitset cassert charconv climits compare concepts cstddef cstdint cstdlib cstring deque functional
- initializer_list iterator limits list map memory new numeric optional queue set span stdexcept string string_view tuple type_traits
- utility variant vector inttypes.h cinttypes "
+ initializer_list iterator limits list map memory new numeric optional queue ranges set span stdexcept string string_view tuple
+ type_traits utility variant vector inttypes.h cinttypes "
 
 # Third-party headers, as patterns of the whole name.
 third_party='^(absl/(algorithm|cleanup|functional|meta|status|strings|types|utility)/[a-z_]+\.h'

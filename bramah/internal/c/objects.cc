@@ -61,10 +61,16 @@ absl::Status NameSessionEnd(const SessionLink& link, const absl::Status& status)
 
 void LatestValue::Set(Outcome value, bool last) {
   const std::lock_guard lock(mutex_);
-  const uint64_t version = value_ == nullptr ? 0 : value_->version;
-  if (version == BRAMAH_LAST) return;
-  value.version = last ? BRAMAH_LAST : version + 1;
+  // An error after which a keeper goes on must not replace changes that the reader has not seen.
+  if (version() == BRAMAH_LAST || (!last && of_changes_ > confirmed_)) return;
+  value.version = last ? BRAMAH_LAST : version() + 1;
   value_ = std::make_shared<const Outcome>(std::move(value));
+  ServeReaders();
+}
+
+void LatestValue::Add(const DirectoryChanges& changes) {
+  const std::lock_guard lock(mutex_);
+  (changes_.has_value() ? *changes_ : changes_.emplace()).Add(changes);
   ServeReaders();
 }
 
@@ -79,11 +85,18 @@ bramah_call* LatestValue::Next(uint64_t after) {
   const std::lock_guard lock(mutex_);
   // The last value ends every call, also one of a reader that has seen it before.
   readers_.push_back({made->call, std::min(after, BRAMAH_LAST - 1)});
+  confirmed_ = std::max(confirmed_, std::min(readers_.back().after, version()));
   ServeReaders();
   return made.release();
 }
 
 void LatestValue::ServeReaders() {
+  if (changes_.has_value() && confirmed_ == version()) {
+    Outcome value = OutcomeOf(changes_->Take());
+    changes_.reset();
+    value.version = of_changes_ = version() + 1;
+    value_ = std::make_shared<const Outcome>(std::move(value));
+  }
   std::erase_if(readers_, [this](const Reader& reader) {
     const std::shared_ptr<Call> call = reader.call.lock();
     if (call == nullptr) return true;

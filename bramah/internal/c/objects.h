@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "bramah/internal/c/call.h"
+#include "bramah/internal/client/recipes/directory_view.h"
 #include "bramah/internal/client/session_link.h"
 #include "bramah/session_keeper.h"
 
@@ -21,6 +22,8 @@ class LatestValue {
  public:
   // Replaces the value, gives it the next version, and ends the calls that wait for it. Does nothing once a value was `last`.
   void Set(Outcome value, bool last);
+  // For a watch of changes. They become the value once the reader has confirmed the one before, by asking for a later version.
+  void Add(const DirectoryChanges& changes);
   // Sets a last value, which says that the program has stopped the watch.
   void Stop();
   // Returns a new call that ends with the value as soon as that has a version above `after`, or is the last. The caller owns it.
@@ -33,12 +36,17 @@ class LatestValue {
     uint64_t after = 0;        // The call waits for a version above this one.
   };
 
+  // The version of the value; 0 before the first. REQUIRES: `mutex_` is held.
+  uint64_t version() const { return value_ == nullptr ? 0 : value_->version; }
   // Ends the calls for which the value is new, and forgets them and the freed ones. REQUIRES: `mutex_` is held.
   void ServeReaders();
 
   std::mutex mutex_;                      // Guards the fields below.
   std::shared_ptr<const Outcome> value_;  // Null before the first value.
   std::vector<Reader> readers_;
+  uint64_t confirmed_ = 0;                 // The highest version after which a call has asked.
+  uint64_t of_changes_ = 0;                // The version of the latest value that has changes.
+  std::optional<PendingChanges> changes_;  // Those that are in no value yet.
 };
 
 // The end of a session cancels its waits for locks and for changes. Returns an error that names that end if `status` is such a

@@ -65,6 +65,14 @@ Outcome OutcomeOf(const std::vector<Entry>& entries) {
   return outcome;
 }
 
+Outcome OutcomeOf(const DirectoryChanges& changes) {
+  Outcome outcome = OutcomeOf(changes.added);
+  for (Row& row : outcome.rows) row.emplace_back(BRAMAH_FIELD_ADDED, uint64_t{1});
+  outcome.rows.append_range(OutcomeOf(changes.changed).rows);
+  for (const std::string& name : changes.removed) outcome.rows.push_back({{BRAMAH_FIELD_NAME, name}});
+  return outcome;
+}
+
 Outcome OutcomeOf(const Leader& leader) {
   return {{Row{{BRAMAH_FIELD_ADDRESS, leader.address}, {BRAMAH_FIELD_FENCE, leader.fence}}}};
 }

@@ -46,6 +46,7 @@ Outcome OutcomeOf(const absl::Status& status);
 Outcome OutcomeOf(const File& file);
 Outcome OutcomeOf(const Stat& stat);
 Outcome OutcomeOf(const std::vector<Entry>& entries);
+Outcome OutcomeOf(const DirectoryChanges& changes);
 Outcome OutcomeOf(const Leader& leader);
 Outcome OutcomeOf(const SessionStatus& status);
 Outcome OutcomeOf(const std::vector<LockInfo>& locks);

@@ -63,6 +63,10 @@ bramah_call* FollowIn(Source& source, int subject, const char* path, const std::
   switch (subject) {
     case BRAMAH_FOLLOW_FILE: return EndedWithWatch(latest, source.Follow(path, tell));
     case BRAMAH_FOLLOW_DIRECTORY: return EndedWithWatch(latest, source.FollowDirectory(path, tell));
+    case BRAMAH_FOLLOW_CHANGES:
+      return EndedWithWatch(latest, source.FollowChanges(path, [latest, tell](const absl::StatusOr<DirectoryChanges>& changes) {
+        changes.ok() ? latest->Add(*changes) : tell(changes);
+      }));
     case BRAMAH_FOLLOW_LEADER: return EndedWithWatch(latest, source.FollowLeader(path, tell));
     default: return Ended(BadOption("the subject of the watch is unknown", "pass a value of enum bramah_subject"));
   }

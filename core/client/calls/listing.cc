@@ -7,6 +7,7 @@ Listing::Progress Listing::Take(const v1::Outcome& page, v1::Command& question) 
   int before = 0;
   if (question.after().empty()) {
     torn_ = false;
+    first_page_at_ = page.children_changed();
     names_ = page;
   } else if (changed && restarts_ < kListingRestartsMax) {
     ++restarts_;
@@ -25,6 +26,7 @@ Listing::Progress Listing::Take(const v1::Outcome& page, v1::Command& question) 
   }
   const bool grew = names_.children_size() > before;
   names_.clear_more();
+  if (torn_) names_.set_torn_since(first_page_at_);
   if (!page.more()) return Progress::kWhole;
   if (!grew) return Progress::kStuck;
   question.set_after(names_.children(names_.children_size() - 1).name());

@@ -2,7 +2,7 @@
 //
 // Every page is asked for with the last name known (Command.after). If a child was made, removed or written since the page before,
 // the listing starts over, a few times at most; a directory that never rests is then listed as it was met. Names that were there
-// all the time are in it, each once; of those that came or went meanwhile some may be and some not.
+// all the time are in it, each once; of those that came or went meanwhile some may be and some not. Outcome.torn_since says so.
 #ifndef BRAMAH_CORE_CLIENT_CALLS_LISTING_H_
 #define BRAMAH_CORE_CLIENT_CALLS_LISTING_H_
 
@@ -35,6 +35,7 @@ class Listing {
 
  private:
   v1::Outcome names_;
+  uint64_t first_page_at_ = 0;  // its Outcome.children_changed
   int restarts_ = 0;
   bool torn_ = false;
 };

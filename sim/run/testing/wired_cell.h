@@ -91,6 +91,8 @@ class WiredCell {
   bool serving() const { return server_->view().phase == replica::Phase::kServing; }
   const client::ClientView& view(int client) const { return clients_[static_cast<size_t>(client)]->client.view(); }
   Time now() const { return now_; }
+  // Of all messages that have arrived at clients, without their frames.
+  uint64_t bytes_to_clients() const { return bytes_to_clients_; }
 
   void Call(int client, CallId call, const v1::Command& command) { StepClient(client, bramah::Call{call, &command}); }
   // Lets the clock of all run, and their timers fire; no message arrives.
@@ -108,6 +110,7 @@ class WiredCell {
     const Letter letter = std::move(queue[nth]);
     queue.erase(queue.begin() + static_cast<ptrdiff_t>(nth));
     const Message message{letter.kind, letter.body.get()};
+    if (to_client) bytes_to_clients_ += letter.body->ByteSizeLong();
     if (to_client) StepClient(client, bramah::Deliver{link.at_client, message});
     if (!to_client) StepServer(bramah::Deliver{link.at_server, message});
     return true;
@@ -278,6 +281,7 @@ class WiredCell {
   uint64_t conns_ = 0;
   uint64_t boots_ = 0;
   Time now_ = 100 * kSecond;
+  uint64_t bytes_to_clients_ = 0;
 };
 
 }  // namespace bramah::sim

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "bramah/client.h"
+#include "bramah/handle.h"
 
 namespace bramah {
 
@@ -19,14 +20,23 @@ struct DetailedEntry {
   uint64_t checksum = 0;  // 0 unless `read_acl` is the directory's
 };
 
+struct DetailedListing {
+  std::vector<DetailedEntry> entries;
+  bool only_changes = false;         // `entries` has only the children that were created or written
+  std::vector<std::string> removed;  // with `only_changes`
+  uint64_t as_of = 0;                // It shows all changes of the children up to this log position.
+};
+
 struct DetailedFile {
   std::string contents;
   std::string read_acl;
 };
 
 // As Session::ListAsync and Session::ReadAsync.
-Pending<std::vector<DetailedEntry>> ListDetailed(Session& session, std::string_view path);
+Pending<DetailedListing> ListDetailed(Session& session, std::string_view path);
 Pending<DetailedFile> ReadDetailed(Session& session, std::string_view path);
+// Lists only what has changed since the `as_of` of an earlier listing, if the master knows that.
+Pending<DetailedListing> ListDetailedSince(const Handle& directory, uint64_t as_of);
 
 }  // namespace bramah
 

@@ -81,6 +81,20 @@ Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command&& chan
   return Pending<T>(promise);
 }
 
+DetailedListing DetailedListingOf(const v1::Outcome& outcome) {
+  DetailedListing listing;
+  listing.only_changes = outcome.only_changes();
+  listing.as_of = outcome.has_torn_since() ? outcome.torn_since() : outcome.children_changed();
+  for (const v1::ChildStat& child : outcome.children()) {
+    if (child.instance() == 0) {
+      listing.removed.push_back(child.name());
+    } else {
+      listing.entries.push_back({child.name(), child.directory(), child.content_length(), child.acl_read(), child.checksum()});
+    }
+  }
+  return listing;
+}
+
 }  // namespace
 
 Pending<std::vector<Entry>> ListAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const ReadOptions& options) {
@@ -91,15 +105,17 @@ Pending<Stat> StatAt(const std::shared_ptr<SessionLink>& link, std::string_view 
   return Look<Stat>(link, v1::GET_STAT_AT, path, options, StatOf);
 }
 
-Pending<std::vector<DetailedEntry>> ListDetailed(Session& session, std::string_view path) {
-  const auto entries_of = [](const v1::Outcome& outcome) {
-    std::vector<DetailedEntry> entries;
-    for (const v1::ChildStat& child : outcome.children()) {
-      entries.push_back({child.name(), child.directory(), child.content_length(), child.acl_read(), child.checksum()});
-    }
-    return entries;
-  };
-  return Look<std::vector<DetailedEntry>>(Internal::LinkOf(session), v1::READ_DIR_AT, path, {}, entries_of, /*with_stat=*/true);
+Pending<DetailedListing> ListDetailed(Session& session, std::string_view path) {
+  return Look<DetailedListing>(Internal::LinkOf(session), v1::READ_DIR_AT, path, {}, DetailedListingOf, /*with_stat=*/true);
+}
+
+Pending<DetailedListing> ListDetailedSince(const Handle& directory, uint64_t as_of) {
+  const std::shared_ptr<OpenHandle>& open = Internal::OpenOf(directory);
+  if (open == nullptr) return Failed<DetailedListing>(nullptr, NothingLeft());
+  v1::Command list = CommandOf(v1::READ_DIR, open->id);
+  list.set_with_stat(true);
+  list.set_since(as_of);
+  return Ask<DetailedListing>(open->link, std::move(list), open->name, DetailedListingOf);
 }
 
 Pending<DetailedFile> ReadDetailed(Session& session, std::string_view path) {

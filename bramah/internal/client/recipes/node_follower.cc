@@ -1,16 +1,21 @@
 #include "bramah/internal/client/recipes/node_follower.h"
 
 #include <algorithm>
+#include <mutex>
 #include <optional>
 
 #include "absl/strings/str_cat.h"
 #include "bramah/internal/client/asking.h"
 #include "bramah/internal/client/calls/node_facts.h"
 #include "bramah/internal/client/outcome_status.h"
+#include "bramah/internal/client/recipes/directory_view.h"
 #include "core/api/path.h"
 
 namespace bramah {
 namespace {
+
+// So many listings in a row are held back if their pages are of different moments. A master of release 0.6 cannot mend them.
+constexpr int kTornListingsMax = 2;
 
 // A status is copied, because the callback may run on another thread.
 template <class Facts>
@@ -100,6 +105,7 @@ void NodeFollower::OnOpened(const std::string& path, const OutcomeView& opened) 
 void NodeFollower::Watch(const std::string& path, uint64_t handle) {
   Close(std::exchange(handle_, handle));
   watched_ = path;
+  listed_as_of_.reset();
   link_->Listen(handle, [self = shared_from_this()](const CoreEvent& event) { self->OnEvent(event); });
   if (path == path_) {
     Read();
@@ -140,12 +146,14 @@ void NodeFollower::Read() {
   reading_ = true;
   reading_since_ = std::exchange(unread_since_, kNever);
   const auto read = [self = shared_from_this(), handle = handle_](const OutcomeView& outcome) {
-    self->reading_since_ = kNever;
+    const Time since = std::exchange(self->reading_since_, kNever);
+    if (outcome.ok() && outcome->has_torn_since()) self->unread_since_ = std::min(self->unread_since_, since);
     self->OnRead(handle, outcome);
     self->TellLag();
   };
   v1::Command question = CommandOf(subject_ == Subject::kDirectory ? v1::READ_DIR : v1::GET_CONTENTS, handle_);
   question.set_with_stat(subject_ == Subject::kLeader);
+  if (!std::exchange(lists_all_, false) && listed_as_of_.has_value()) question.set_since(*listed_as_of_);
   link_->Ask(question, name_, kInBackground, read);
 }
 
@@ -156,8 +164,26 @@ void NodeFollower::OnRead(uint64_t handle, const OutcomeView& read) {
     if (again && handle_ != 0 && watched_ == path_) Read();
     return;
   }
-  if (!absl::IsAborted(read.status())) Say(read);  // if it was: removed, which an event tells
-  if (again && handle == handle_) Read();
+  const bool is_torn = read.ok() && read->has_torn_since();
+  if (read.ok() && subject_ == Subject::kDirectory) {
+    OnListed(*read);
+  } else if (!absl::IsAborted(read.status())) {  // if it was: removed, which an event tells
+    Say(read);
+  }
+  if ((again || is_torn) && handle == handle_) Read();
+}
+
+void NodeFollower::OnListed(const v1::Outcome& listing) {
+  const std::optional<v1::Outcome> torn = std::exchange(torn_, std::nullopt);
+  listed_as_of_ = listing.has_torn_since() ? listing.torn_since() : listing.children_changed();
+  torn_listings_ = listing.has_torn_since() ? torn_listings_ % (kTornListingsMax + 1) + 1 : 0;
+  if (torn_listings_ > 0 && torn_listings_ <= kTornListingsMax) {
+    torn_ = listing;
+  } else if (torn.has_value() && listing.only_changes()) {
+    Say(WithChanges(*torn, listing));
+  } else {
+    Say(listing);
+  }
 }
 
 NodeFollower::Tell TellingOfFile(const std::shared_ptr<Callbacks>& callbacks,
@@ -171,9 +197,36 @@ NodeFollower::Tell TellingOfFile(const std::shared_ptr<Callbacks>& callbacks,
 NodeFollower::Tell TellingOfDirectory(const std::shared_ptr<Callbacks>& callbacks,
                                       std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell) {
   using Entries = std::vector<Entry>;
-  return [callbacks, tell = std::move(tell)](const OutcomeView& found) {
+  return [callbacks, tell = std::move(tell), view = std::make_shared<DirectoryView>()](const OutcomeView& found) {
     if (!found.ok()) return TellLatest<Entries>(*callbacks, tell, found.status());
-    TellLatest<Entries>(*callbacks, tell, EntriesOf(*found));
+    view->Apply(*found);
+    TellLatest<Entries>(*callbacks, tell, view->Entries());
+  };
+}
+
+// A callback takes all changes that are pending when it runs, so it may replace an earlier one that has not begun.
+NodeFollower::Tell TellingOfChanges(const std::shared_ptr<Callbacks>& callbacks,
+                                    std::function<void(const absl::StatusOr<DirectoryChanges>&)> tell) {
+  struct State {
+    DirectoryView view;
+    std::mutex mutex;
+    PendingChanges pending;  // guarded by mutex
+  };
+  return [callbacks, tell = std::move(tell), state = std::make_shared<State>()](const OutcomeView& found) {
+    if (!found.ok() && !absl::IsNotFound(found.status())) return TellLatest<DirectoryChanges>(*callbacks, tell, found.status());
+    const v1::Outcome& listing = found.ok() ? *found : v1::Outcome::default_instance();
+    if (tell == nullptr || (listing.only_changes() && listing.children().empty())) return;
+    const DirectoryChanges changes = state->view.Apply(listing);
+    {
+      const std::lock_guard lock(state->mutex);
+      state->pending.Add(changes);
+    }
+    callbacks->RunLatest([tell, state] {
+      std::unique_lock lock(state->mutex);
+      const absl::StatusOr<DirectoryChanges> taken = state->pending.Take();
+      lock.unlock();
+      tell(taken);
+    });
   };
 }
 

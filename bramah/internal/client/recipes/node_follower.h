@@ -1,12 +1,14 @@
 // NodeFollower: reports each time that a file or directory is created, written or removed. It lives on the library's thread.
 //
-// While the node does not exist, the nearest directory above it is watched, because its creation shows there first.
+// While the node does not exist, the nearest directory above it is watched, because its creation shows there first. Of a
+// directory it reports all children at first, and then only those that have changed, as far as the master knows them [D-130].
 #ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_NODE_FOLLOWER_H_
 #define BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_NODE_FOLLOWER_H_
 
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -33,8 +35,11 @@ class NodeFollower : public std::enable_shared_from_this<NodeFollower> {
 
   // Nothing is told any more.
   void End();
-  // Reads and tells again, as after an event.
+  // Its next read of a directory has all children.
+  void ListAllNext() { lists_all_ = true; }
+  // Reads and tells again, with all children.
   void Refresh() {
+    ListAllNext();
     if (handle_ != 0 && watched_ == path_) Read();
   }
   // `listener` hears since when an event has waited for its read to be told, whenever that changes; kNever: none waits.
@@ -51,6 +56,7 @@ class NodeFollower : public std::enable_shared_from_this<NodeFollower> {
   void Read();
   void TellLag();
   void OnRead(uint64_t handle, const OutcomeView& read);
+  void OnListed(const v1::Outcome& listing);
   // A status other than kNotFound is the last word.
   void Say(const OutcomeView& found);
 
@@ -66,6 +72,10 @@ class NodeFollower : public std::enable_shared_from_this<NodeFollower> {
   bool search_again_ = false;  // something has changed since the search that is under way began
   bool read_again_ = false;    // likewise
   bool missing_ = false;       // that there is none was said last
+  bool lists_all_ = false;     // at the next read
+  std::optional<uint64_t> listed_as_of_;  // the position up to which the changes of the children are known
+  std::optional<v1::Outcome> torn_;       // a listing that waits for the changes since its first page
+  int torn_listings_ = 0;                 // in a row
   std::function<void(Time)> lag_listener_;
   Time unread_since_ = kNever;   // of the oldest event since the latest read began
   Time reading_since_ = kNever;  // of the oldest event that the read under way answers
@@ -76,6 +86,8 @@ NodeFollower::Tell TellingOfFile(const std::shared_ptr<Callbacks>& callbacks,
                                  std::function<void(const absl::StatusOr<File>&)> tell);
 NodeFollower::Tell TellingOfDirectory(const std::shared_ptr<Callbacks>& callbacks,
                                       std::function<void(const absl::StatusOr<std::vector<Entry>>&)> tell);
+NodeFollower::Tell TellingOfChanges(const std::shared_ptr<Callbacks>& callbacks,
+                                    std::function<void(const absl::StatusOr<DirectoryChanges>&)> tell);
 // Only what differs from the time before.
 NodeFollower::Tell TellingOfLeader(const std::shared_ptr<Callbacks>& callbacks, std::string name,
                                    std::function<void(const absl::StatusOr<Leader>&)> tell);

@@ -156,6 +156,12 @@ Subscription SessionKeeper::FollowDirectory(std::string_view path,
                        TellingOfDirectory(callbacks, std::move(tell)));
 }
 
+Subscription SessionKeeper::FollowChanges(std::string_view path,
+                                          std::function<void(const absl::StatusOr<DirectoryChanges>&)> tell) {
+  const std::shared_ptr<Callbacks> callbacks = CallbacksOf(keeper_);
+  return KeepFollowing(keeper_, callbacks, NodeFollower::Subject::kDirectory, path, TellingOfChanges(callbacks, std::move(tell)));
+}
+
 Subscription SessionKeeper::FollowLeader(std::string_view path, std::function<void(const absl::StatusOr<Leader>&)> tell) {
   const std::shared_ptr<Callbacks> callbacks = CallbacksOf(keeper_);
   return KeepFollowing(keeper_, callbacks, NodeFollower::Subject::kLeader, path,

@@ -51,6 +51,11 @@ Subscription Session::FollowDirectory(std::string_view path,
   return Subscribe(link_, callbacks, NodeFollower::Subject::kDirectory, path, TellingOfDirectory(callbacks, std::move(tell)));
 }
 
+Subscription Session::FollowChanges(std::string_view path, std::function<void(const absl::StatusOr<DirectoryChanges>&)> tell) {
+  const std::shared_ptr<Callbacks> callbacks = CallbacksOf(link_);
+  return Subscribe(link_, callbacks, NodeFollower::Subject::kDirectory, path, TellingOfChanges(callbacks, std::move(tell)));
+}
+
 Subscription Session::FollowLeader(std::string_view path, std::function<void(const absl::StatusOr<Leader>&)> tell) {
   const std::shared_ptr<Callbacks> callbacks = CallbacksOf(link_);
   return Subscribe(link_, callbacks, NodeFollower::Subject::kLeader, path,

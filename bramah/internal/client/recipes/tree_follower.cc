@@ -161,20 +161,14 @@ void TreeFollower::OnListed(const std::string& directory, const OutcomeView& lis
   if (lag.listings > kListingsBehindMax || !listing.ok()) behind_.erase(directory);
   std::set<std::string> there;
   if (listing.ok()) {
-    for (const v1::ChildStat& child : listing->children()) OnChild(*there.insert(prefix + child.name()).first, child);
-  }
-  std::vector<std::string> known = copy_->ChildrenOf(directory);
-  for (auto at = wanted_.lower_bound(prefix); at != wanted_.end() && at->first.starts_with(prefix); ++at) {
-    if (at->first.find('/', prefix.size()) == std::string::npos) known.push_back(at->first);
-  }
-  const std::set<std::string>& unreadable = copy_->unreadable();
-  for (auto at = unreadable.lower_bound(prefix); at != unreadable.end() && at->starts_with(prefix); ++at) {
-    if (at->find('/', prefix.size()) == std::string::npos) known.push_back(*at);
+    for (const v1::ChildStat& child : listing->children()) {
+      const std::string& name = *there.insert(prefix + child.name()).first;
+      child.instance() == 0 ? Forget(name) : OnChild(name, child);
+    }
   }
   copy_->SetUnreadable(directory, absl::IsPermissionDenied(listing.status()));
-  for (const std::string& name : known) {
-    if (!there.contains(name)) Forget(name);
-  }
+  if (absl::IsPermissionDenied(listing.status())) RetryAtNextListing(directory);
+  if (!listing.ok() || !listing->only_changes()) ForgetAllBut(directory, there);
   unlisted_.erase(directory);
   if (absl::IsNotFound(listing.status())) {
     outdated_.insert(directory);
@@ -182,6 +176,21 @@ void TreeFollower::OnListed(const std::string& directory, const OutcomeView& lis
     outdated_.erase(directory);
   }
   NoteProgress(directory);
+}
+
+void TreeFollower::ForgetAllBut(const std::string& directory, const std::set<std::string>& there) {
+  const std::string prefix = directory.empty() ? "" : directory + "/";
+  std::vector<std::string> known = copy_->ChildrenOf(directory);
+  for (auto at = wanted_.lower_bound(prefix); at != wanted_.end() && at->first.starts_with(prefix); ++at) {
+    if (at->first.find('/', prefix.size()) == std::string::npos) known.push_back(at->first);
+  }
+  const std::set<std::string>& unreadable = copy_->unreadable();
+  for (auto at = unreadable.upper_bound(prefix); at != unreadable.end() && at->starts_with(prefix); ++at) {
+    if (at->find('/', prefix.size()) == std::string::npos) known.push_back(*at);
+  }
+  for (const std::string& name : known) {
+    if (!there.contains(name)) Forget(name);
+  }
 }
 
 // A read may have been ahead of this listing.
@@ -235,6 +244,7 @@ void TreeFollower::OnRead(const std::string& name, Version asked_for, const absl
   const auto wanted = wanted_.find(name);
   if (wanted == wanted_.end()) return NoteProgress(directory);
   if (!read.ok() && !LeavesOut(read.status())) return Fail(read.status());
+  if (absl::IsPermissionDenied(read.status())) RetryAtNextListing(name);
   const Version listed = wanted->second;
   const bool same = read.ok() && read->instance() == listed.first;
   if (same && read->content_generation() >= listed.second) {
@@ -260,6 +270,10 @@ void TreeFollower::OnRead(const std::string& name, Version asked_for, const absl
     }
   }
   NoteProgress(directory);
+}
+
+void TreeFollower::RetryAtNextListing(const std::string& name) {
+  if (const auto parent = directories_.find(ParentInTree(name)); parent != directories_.end()) parent->second->ListAllNext();
 }
 
 void TreeFollower::Forget(const std::string& name) {

@@ -50,8 +50,12 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   void OnChild(const std::string& name, const v1::ChildStat& child);
   void Read(const std::string& name);
   void OnRead(const std::string& name, Version asked_for, const absl::StatusOr<v1::Outcome>& read);
+  // For a node that the principal may not read. A listing of changes would not name it when that is allowed again.
+  void RetryAtNextListing(const std::string& name);
   // With everything below it.
   void Forget(const std::string& name);
+  // Of the children of `directory`.
+  void ForgetAllBut(const std::string& directory, const std::set<std::string>& there);
   void Fail(const absl::Status& status);
   // Something of that directory has arrived.
   void NoteProgress(const std::string& directory);

@@ -84,6 +84,7 @@ uint64_t ClientCallChecker::HashOfOutcome(const v1::Outcome& outcome, bool with_
   scratch_outcome_.clear_handle();
   scratch_outcome_.clear_seq();
   scratch_outcome_.clear_applied_index();
+  scratch_outcome_.clear_torn_since();
   if (!with_children) scratch_outcome_.clear_children();
   scratch_outcome_.SerializeToString(&scratch_bytes_);
   return Hash64(scratch_bytes_);
