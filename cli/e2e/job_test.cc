@@ -415,7 +415,9 @@ TEST_F(JobTest, WithoutProcNothingIsLockedOrRun) {
 // Its process would be root's under sudo. Here `bramah` runs as nobody and passes on the capabilities to change the user, so the test
 // needs no setuid file, which a killed test would leave behind.
 TEST_F(JobTest, SaysAtOnceThatItCannotStopWhatRunsAsAnotherUser) {
+  // Sanitizers report on standard error here, because nobody may not enter the folder of their reports.
   const std::string as_nobody =
+      "unset ASAN_OPTIONS UBSAN_OPTIONS TSAN_OPTIONS; "
       "exec setpriv --reuid=65534 --regid=65534 --clear-groups --inh-caps=+setuid,+setgid --ambient-caps=+setuid,+setgid ";
   const std::string as_root = "setpriv --reuid=0 --regid=0 --clear-groups ";
   if (Script(as_nobody + as_root + "true")->Wait().code != 0) GTEST_SKIP() << "only root can be two users, and not in a sandbox";
