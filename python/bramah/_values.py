@@ -166,7 +166,7 @@ generation, value, fence, permit = (field(int, name) for name in ["generation", 
 def _numbers(call: Handle, name: str) -> list[int]:
     column = (ctypes.c_uint64 * lib.bramah_call_rows(call))()
     lib.bramah_call_numbers(call, FIELDS[name], column)
-    return column[:]
+    return list(column[:])
 
 
 def _texts(call: Handle, name: str) -> list[str]:

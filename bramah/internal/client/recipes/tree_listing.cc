@@ -29,7 +29,7 @@ class TreeListing : public std::enable_shared_from_this<TreeListing> {
       : link_(std::move(link)), top_(top), stale_(stale), promise_(PromiseOf<std::vector<Entry>>(link_)) {}
 
   // `top` is the listing of the top directory.
-  Pending<std::vector<Entry>> Begin(Pending<std::vector<Entry>> top) {
+  Pending<std::vector<Entry>> Begin(const Pending<std::vector<Entry>>& top) {
     promise_.OnCancel([top] { top.Cancel(); });
     top.Via(nullptr).Then([self = shared_from_this()](Listed children) {
       children.ok() ? self->Post("", std::move(children)) : self->promise_.Set(children.status());

@@ -31,7 +31,7 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
   TreeRemoval(std::shared_ptr<SessionLink> link, std::string_view top, const std::optional<Batch>& fence)
       : link_(std::move(link)), top_(top), fence_(fence), promise_(PromiseOf<uint64_t>(link_)) {}
 
-  Pending<uint64_t> Begin(Pending<std::vector<Entry>> listing) {
+  Pending<uint64_t> Begin(const Pending<std::vector<Entry>>& listing) {
     promise_.OnCancel([listing] { listing.Cancel(); });
     listing.Via(nullptr).Then([self = shared_from_this()](const absl::StatusOr<std::vector<Entry>>& nodes) {
       if (!nodes.ok()) return self->promise_.Set(nodes.status());
