@@ -71,6 +71,17 @@ TEST_F(FollowersTest, ChangesAreReportedFromBeforeTheDirectoryExistsUntilItIsGon
   EXPECT_THAT(Reports(), testing::ElementsAre("-a-c-new"));
 }
 
+TEST_F(FollowersTest, ADirectoryThatReplacesAnotherIsListedWhole) {
+  Put("old");
+  const Subscription changes = FollowChanges(reader_);
+  Reports();
+  wired_.loop().Cut("reader", true);
+  ASSERT_TRUE(wired_.Await(RemoveTreeAsync(writer_, "/ls/local/d")).ok());
+  Put("new");
+  wired_.loop().Cut("reader", false);
+  EXPECT_THAT(Reports(), testing::ElementsAre("+new-old"));
+}
+
 TEST_F(FollowersTest, AMasterThatHasForgottenTheChangesListsAllAndOnlyTheChangesAreReported) {
   for (const char* const name : {"a", "b", "c"}) Put(name);
   const Subscription changes = FollowChanges(reader_);

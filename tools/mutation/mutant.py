@@ -100,6 +100,7 @@ def load(folder: Path, names: Collection[str]) -> list[Mutant]:
     checkers = re.findall(r'\{"(\w+\.\w+)",', Path("sim/check/checker_ids.h").read_text())
     profiles = re.findall(r'^ *\{"([a-z0-9-]+)",', Path("sim/plan/generator/profiles.cc").read_text(), re.M)
     profiles += ["library", "dns", "mirror"]  # of lab/programs
+    profiles += ["cell"]  # of a simulated service
     files = patches_in(folder)
     return [parse(name, files[name].read_text("utf-8-sig"), checkers, profiles) for name in select(files, names)]
 
