@@ -36,6 +36,7 @@ dependencies:
   - benchmark
   - gtest
   - libedit
+  - patch
   - rapidcheck
   - universal-ctags
   # make papers

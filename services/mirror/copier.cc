@@ -34,6 +34,17 @@ bool HasChanged(const absl::Status& status) {
 
 }  // namespace
 
+template <class Call, class Done>
+void Copier::QueueRead(const Job& job, const Call& call, const Done& done) {
+  const auto ended = WhileAlive([this, done](auto&& result) {
+    const Next more = WhileAlive([this] { StartReads(); });  // `done` may destroy this object
+    --reading_;
+    done(std::forward<decltype(result)>(result));
+    more();
+  });
+  reads_.insert(job.urgent ? reads_.begin() : reads_.end(), [call, ended] { call().Then(ended); });
+}
+
 void Copier::Begin() {
   directories_.try_emplace("");
   Scan();
@@ -165,12 +176,11 @@ void Copier::ListCopiesOf(const Job& job, const DetailedListing& changes) {
     if (--found->unanswered > 0) return;
     found->failed ? ListAll(job) : Compare(job, found->changes.entries, found->present, found->changes.as_of);
   };
-  // A call that fails at once destroys this object.
-  const auto ask = WhileAlive([this, job, take](const std::string& name) {
+  for (const std::string& name : names) {
     const std::string path = PathOf(settings().target, name.empty() ? job.directory : ChildOf(job.directory, name));
-    target().GetStatAsync(path).Then(WhileAlive(std::bind_front(take, name)));
-  });
-  for (const std::string& name : names) ask(name);
+    QueueRead(job, [this, path] { return target().GetStatAsync(path); }, std::bind_front(take, name));
+  }
+  StartReads();
 }
 
 void Copier::Missed(const Job& job, const absl::Status& status) {
@@ -359,15 +369,14 @@ void Copier::Read(const Job& job, const std::shared_ptr<Changes>& chunk, const N
   for (Change& change : *chunk) {
     if (change.kind != Change::kCopy) continue;
     ++*unread;
-    const auto done = WhileAlive([this, chunk, &change, unread, next](absl::StatusOr<DetailedFile> file) {
-      const Next more = WhileAlive([this] { StartReads(); });
+    const auto read = [this, &change] {
+      ++tally_.read;
+      return ReadDetailed(source(), PathOf(settings().source, change.name));
+    };
+    QueueRead(job, read, [chunk, &change, unread, next](absl::StatusOr<DetailedFile> file) {
       change.file = std::move(file);
-      --reading_;
       if (--*unread == 0) next();
-      more();
     });
-    const Next read = [this, &change, done] { ReadDetailed(source(), PathOf(settings().source, change.name)).Then(done); };
-    reads_.insert(job.urgent ? reads_.begin() : reads_.end(), read);
   }
   *unread == 0 ? next() : StartReads();
 }
@@ -375,7 +384,6 @@ void Copier::Read(const Job& job, const std::shared_ptr<Changes>& chunk, const N
 void Copier::StartReads() {
   std::vector<Next> due;
   for (; reading_ < kReadsMax && !reads_.empty(); reads_.pop_front(), ++reading_) due.emplace_back(WhileAlive(reads_.front()));
-  tally_.read += due.size();
   for (const Next& read : due) read();
 }
 

@@ -43,7 +43,7 @@ class Copier final : public Task {
     absl::Status denied;  // the first change that its latest job could not make
     // The source's listing that its latest job compared. The next job needs only the later changes.
     std::optional<uint64_t> compared_as_of;
-    bool compares_all = false;  // The next job must do so nevertheless.
+    bool compares_all = false;  // The next job must compare all children nevertheless.
   };
   struct Change {
     enum Kind : uint8_t { kRemove, kRemoveTree, kMakeDirectory, kCopy };
@@ -83,6 +83,9 @@ class Copier final : public Task {
   void RemoveTrees(const Job& job, const Changes& trees, const Changes& replacements, const Next& next);
   void Empty(const Job& job, const std::string& directory, const Next& next);
   void Read(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next);
+  // Makes `call` once StartReads finds room for it, and passes its result to `done`.
+  template <class Call, class Done>
+  void QueueRead(const Job& job, const Call& call, const Done& done);
   void StartReads();
   // Instead of Read and Commit in a dry run.
   void Rehearse(const Job& job, const std::shared_ptr<Changes>& chunk, const Next& next);

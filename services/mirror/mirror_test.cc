@@ -79,6 +79,26 @@ TEST(MirrorTest, AChangeInALargeDirectoryTakesFewBytes) {
   EXPECT_TRUE(wired.cell().Exists("/copy/3") && wired.cell().Exists("/copy/more"));
 }
 
+TEST(MirrorTest, ManyChangesInManyDirectoriesStayWithinTheLimitOfCallsInFlight) {
+  WiredLibrary wired;
+  Session writer = wired.Open("bob");
+  const auto directory = [](int number) { return "/ls/local/source/" + std::to_string(number); };
+  for (int i = 0; i < 20; ++i) ASSERT_TRUE(wired.Await(MakeDirectoriesAsync(writer, directory(i))).ok());
+  SessionKeeper source = SessionKeeper::Start(WiredLibrary::OptionsOf("ann")).value();
+  SessionKeeper target = SessionKeeper::Start(WiredLibrary::OptionsOf("ann")).value();
+  const Mirror mirror(source, target, WithoutRescans());
+  wired.Pass(absl::Seconds(1));
+  wired.loop().Cut("ann", true);
+  for (int i = 0; i < 20; ++i) {
+    Batch batch;
+    for (int file = 0; file < 60; ++file) batch.Create(directory(i) + "/" + std::to_string(file));
+    ASSERT_TRUE(wired.Await(batch.CommitAsync(writer)).ok());
+  }
+  wired.loop().Cut("ann", false);
+  wired.Settle();
+  for (int i = 0; i < 20; ++i) EXPECT_TRUE(wired.cell().Exists("/copy/" + std::to_string(i) + "/59")) << i;
+}
+
 TEST(MirrorTest, AStandbyJudgesTheTargetAgainWhenItGetsTheLock) {
   WiredLibrary wired;
   Session writer = wired.Open("bob");

@@ -1,7 +1,7 @@
 // TreeFollower: keeps a TreeCopy up to date in one session. Lives on the library's thread.
 //
-// Each directory has a NodeFollower. A listing names the instance and the generation of every child, so only what has changed is
-// read.
+// Each directory has a NodeFollower. A listing names the instance and the generation of each child in it, so only what has
+// changed is read.
 #ifndef BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_TREE_FOLLOWER_H_
 #define BRAMAH_BRAMAH_INTERNAL_CLIENT_RECIPES_TREE_FOLLOWER_H_
 
