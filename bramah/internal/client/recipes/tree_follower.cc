@@ -169,13 +169,19 @@ void TreeFollower::OnListed(const std::string& directory, const OutcomeView& lis
   copy_->SetUnreadable(directory, absl::IsPermissionDenied(listing.status()));
   if (absl::IsPermissionDenied(listing.status())) RetryAtNextListing(directory);
   if (!listing.ok() || !listing->only_changes()) ForgetAllBut(directory, there);
+  if (listing.ok() && listing->only_changes() && AwaitsRemoval(directory, there)) return NoteProgress(directory);
   unlisted_.erase(directory);
-  if (absl::IsNotFound(listing.status())) {
-    outdated_.insert(directory);
-  } else {
-    outdated_.erase(directory);
-  }
+  outdated_.erase(directory);
+  if (absl::IsNotFound(listing.status())) outdated_.try_emplace(directory);
   NoteProgress(directory);
+}
+
+// A list of changes may be older than the read that found a child gone. It then says nothing of that child or its replacement.
+bool TreeFollower::AwaitsRemoval(const std::string& directory, const std::set<std::string>& listed) {
+  const auto gone = outdated_.find(directory);
+  if (gone == outdated_.end()) return false;
+  for (const std::string& name : listed) gone->second.erase(name);
+  return !gone->second.empty();
 }
 
 void TreeFollower::ForgetAllBut(const std::string& directory, const std::set<std::string>& there) {
@@ -259,7 +265,7 @@ void TreeFollower::OnRead(const std::string& name, Version asked_for, const absl
   } else {
     wanted_.erase(wanted);
     doubted_.insert(name);
-    if (!absl::IsPermissionDenied(read.status())) outdated_.insert(directory);
+    if (!absl::IsPermissionDenied(read.status())) outdated_[directory].insert(name);
     // The file has gone. A load must not end with what the former session knew of it, which may be of any age.
     if (!loaded_ && !same && !directories_.contains(name)) copy_->Remove(name);
     // The directory's only child may have been replaced, so the load waits for the next listing.

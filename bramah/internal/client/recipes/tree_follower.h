@@ -41,6 +41,8 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   std::string NameOf(const std::string& relative) const;
   void Follow(const std::string& directory);
   void OnListed(const std::string& directory, const OutcomeView& listing);
+  // Whether a child that a read has found gone is still unaccounted for, after a list of changes with these names.
+  bool AwaitsRemoval(const std::string& directory, const std::set<std::string>& listed);
   void OnLag(const std::string& directory, Time since);
   void RecheckNext();
   void OnRechecked(const std::string& directory, const OutcomeView& listing);
@@ -68,7 +70,7 @@ class TreeFollower : public std::enable_shared_from_this<TreeFollower> {
   Failed failed_;                                                 // null: it has ended
   std::map<std::string, std::shared_ptr<NodeFollower>> directories_;  // "" is the top
   std::set<std::string> unlisted_;                                // of those
-  std::set<std::string> outdated_;                                // of those: missing, or a child has gone since the listing
+  std::map<std::string, std::set<std::string>> outdated_;         // of those: missing, or with listed children that have gone
   std::map<std::string, Lag> behind_;                             // of those: not caught up
   std::map<std::string, Time> changed_;                           // of those: since when an event has awaited its listing
   std::map<std::string, Version> wanted_;                         // by the latest listing, and not in the copy yet
