@@ -44,6 +44,7 @@ class Attempt {
     if (!lock.has_value()) return Interruption{holder_.signal(), std::nullopt};
     if (!lock->ok()) return Interruption{0, FailureOf(lock->status())};
     holding_.lock = std::move(**lock);
+    holder_.WakeAtLoss(*holding_.lock);
     // A message that nobody reads must not end this process, which keeps the lock. A command gets the original disposition.
     std::signal(SIGPIPE, SIG_IGN);
     const auto sequencer = holder_.Await(holding_.lock->SequencerAsync(), [this] { return !holding_.lock->held(); });
@@ -135,9 +136,10 @@ class Attempt {
 
 }  // namespace
 
+// The end of the session releases the lock in the same log entry.
 Holding::~Holding() {
-  lock.reset();
   if (session.has_value() && session->Close(absl::Seconds(1)).ok()) token.Clear();
+  lock.reset();
 }
 
 // The clock is read first: this process may be stopped at any moment.

@@ -4,6 +4,7 @@
 #ifndef BRAMAH_CLI_LOCK_HOLDER_H_
 #define BRAMAH_CLI_LOCK_HOLDER_H_
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -12,6 +13,7 @@
 
 #include "asio/io_context.hpp"
 #include "asio/post.hpp"
+#include "bramah/client.h"
 #include "bramah/pending.h"
 #include "cli/process/background_writer.h"
 #include "cli/process/loop.h"
@@ -35,7 +37,14 @@ class Holder {
   // Returns all such signals, and forgets them.
   std::vector<int> TakeSignals() { return std::exchange(signals_, {}); }
 
-  // Runs the loop until the result is there. Returns nothing if a signal arrives first, or `over` becomes true.
+  // Has the loop run a handler when `lock` is lost, so that Sleep returns and Await looks again.
+  void WakeAtLoss(Lock& lock) {
+    lock.WarnBefore(absl::ZeroDuration(), [io = io_] { asio::post(*io, [] {}); });
+  }
+  // Waits until the loop has run a handler, for `most` at most.
+  void Sleep(Duration most) { io_->run_one_for(std::chrono::nanoseconds(most)); }
+
+  // Runs the loop until the result is there. Returns nothing if a signal arrives first, or `over` is true after a handler.
   template <class T>
   std::optional<typename Pending<T>::Result> Await(Pending<T> pending, const std::function<bool()>& over = nullptr) {
     using Result = typename Pending<T>::Result;
@@ -43,7 +52,7 @@ class Holder {
     pending.Then([io = io_, result](Result came) {
       asio::post(*io, [result, came = std::move(came)]() mutable { result->emplace(std::move(came)); });
     });
-    RunUntil([&] { return result->has_value() || signal() != 0 || (over != nullptr && over()); }, *io_);
+    while (!result->has_value() && signal() == 0 && (over == nullptr || !over())) io_->run_one();
     return std::move(*result);
   }
 

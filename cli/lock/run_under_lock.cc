@@ -117,8 +117,7 @@ class Run {
     // While the watchdog has the token's file, a rerun waits for it to kill what the command has started.
     const int error = watchdog_.Start(Describe(), holding_.CertainUntil() - watchdog_margin_, holding_.token.descriptor());
     if (error != 0) return Report(context_, NotStarted(error));
-    const Ticker looks(io, times_.look);
-    RunUntil([this] { return Look(); }, io);
+    while (!Look()) holder_.Sleep(sleep_);
     TakeTerminalFrom(watchdog_.command());
     return Verdict();
   }
@@ -186,6 +185,7 @@ class Run {
   // anybody continues it.
   void Pause(const Arrival& arrival) {
     if (!arrival.from_kernel) SignalGroup(SIGTSTP);
+    Feed(Believe(Now()));
     const Duration left = absl::ToInt64Seconds(holding_.lock->certain_for()) * kSecond;
     if (isatty(STDERR_FILENO) && IsJobOfAShell()) {
       Warn(context_, "the lock on " + wish_.name + " will be lost in " + FormatDuration(left),
@@ -236,9 +236,13 @@ class Run {
     return {holding_.CertainUntil(), holding_.session->status().late && now - continued_at_ >= kCatchUp};
   }
 
+  void Feed(const guard::Belief& belief) {
+    if (belief.lease_end != 0) watchdog_.Feed(belief.lease_end - watchdog_margin_);
+  }
+
   guard::Facts Observe(Time now) {
     guard::Facts facts = {.belief = Believe(now)};
-    if (facts.belief.lease_end != 0) watchdog_.Feed(facts.belief.lease_end - watchdog_margin_);
+    Feed(facts.belief);
     const bool has_died = watchdog_.HasDied();
     if (has_died || watchdog_.command_ended()) {
       facts.command = !has_died && watchdog_.command_status() == 0 ? guard::Facts::kSucceeded : guard::Facts::kFailed;
@@ -263,6 +267,8 @@ class Run {
     if (orders.name_awaited || orders.name_survivors) NameRest(orders.name_survivors);
     Survey(now);
     if (facts.command == guard::Facts::kRuns) FollowIfStopped(now);
+    const bool is_watchful = stopped_at_ != kNever || now - began_at_ < kSurveyPeriod;
+    sleep_ = is_watchful ? times_.look : job_.Sleep(now, facts);
     return false;
   }
 
@@ -304,7 +310,9 @@ class Run {
   const guard::GuardTimes times_ = holding_.Times();
   const Duration watchdog_margin_ = times_.margin / 2;  // the job's own SIGKILL comes first if it can
   Watchdog watchdog_;
-  guard::Job job_{Now(), wish_.rules, times_};
+  const Time began_at_ = Now();
+  guard::Job job_{began_at_, wish_.rules, times_};
+  Duration sleep_ = 0;  // until the next look, unless something happens
   net_real::BootTimer alarm_{*holder_.io()};
   std::vector<pid_t> outside_group_;  // at the latest SIGTERM
   Time survey_at_ = 0;

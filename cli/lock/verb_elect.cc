@@ -39,12 +39,14 @@ int Reign(Holder& holder, Holding& holding, const LockWish& wish) {
   const guard::GuardTimes times = holding.Times();
   const Time began = net_real::Now();
   bool is_lost = false;
-  const auto is_over = [&] {
+  const Time ends_at = wish.rules.hold_at_most == kNever ? kNever : began + wish.rules.hold_at_most;
+  for (;;) {
     const Time now = net_real::Now();
-    is_lost = times.IsNoticeDue(now, {holding.CertainUntil(), holding.session->status().late});
-    return is_lost || holder.signal() != 0 || now - began >= wish.rules.hold_at_most;
-  };
-  RunUntil(is_over, *holder.io());
+    const guard::Belief belief{holding.CertainUntil(), holding.session->status().late};
+    is_lost = times.IsNoticeDue(now, belief);
+    if (is_lost || holder.signal() != 0 || now >= ends_at) break;
+    holder.Sleep(times.Sleep(now, belief, ends_at));
+  }
   if (is_lost) return Report(holder.context(), LockLost(wish.name, holding.Abandon()));
   const int signal = holder.signal();
   if (signal == 0) return Report(holder.context(), HeldTooLong(wish));

@@ -43,8 +43,9 @@ struct WatchdogState {
 
 namespace {
 
-// One long sleep would not count the time for which the machine is suspended.
-constexpr timespec kWatchdogPeriod = {.tv_sec = 0, .tv_nsec = 50 * kMillisecond};
+// The watchdog looks so often while it kills, or while its deadline is near.
+constexpr Duration kWatchdogPeriod = 50 * kMillisecond;
+constexpr Duration kWatchdogSleepMax = 5 * kSecond;
 constexpr int kStartLookMilliseconds = 10;
 constexpr char kWatchdogName[] = "lock-watchdog";
 
@@ -65,23 +66,35 @@ void EndHelper(pid_t helper) {
 }
 
 // The witness has the command's parent and shows its arguments, so a sender who selects the command by these reaches it too.
-[[noreturn]] void BecomeWitness(WatchdogState& state, const SpawnOptions& spawn, pid_t watchdog) {
+[[noreturn]] void BecomeWitness(WatchdogState& state, const SpawnOptions& spawn, pid_t watchdog, pid_t holder) {
   Rename("lock-witness", absl::StrJoin(spawn.argv, " "));
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   CloseFiles(0);
   const sigset_t all = AllSignals();
   while (getppid() == watchdog) {
     const int number = sigwaitinfo(&all, nullptr);
-    if (number > 0) state.signals_of_witness |= BitOfSignal(number);
+    if (number <= 0) continue;
+    state.signals_of_witness |= BitOfSignal(number);
+    kill(holder, SIGCHLD);
   }
   _exit(0);
 }
 
-// Waits for a signal, at most for one period. Returns true if a process has sent one that concerns the holder.
-bool NoteSignal(WatchdogState& state) {
+// Makes a timer that sends SIGCHLD, and returns 0 or an errno. Unlike a timeout, it runs while the machine is suspended.
+int MakeAlarm(timer_t* alarm) {
+  sigevent event{};
+  event.sigev_notify = SIGEV_SIGNAL;
+  event.sigev_signo = SIGCHLD;
+  return timer_create(CLOCK_BOOTTIME, &event, alarm) == 0 ? 0 : errno;
+}
+
+// Waits for a signal, for `most` at most. Returns true if a process has sent one that concerns the holder.
+bool NoteSignal(WatchdogState& state, timer_t alarm, Duration most) {
+  const itimerspec once = {.it_interval = {}, .it_value = {.tv_sec = most / kSecond, .tv_nsec = most % kSecond}};
+  timer_settime(alarm, 0, &once, nullptr);
   const sigset_t all = AllSignals();
   siginfo_t info{};
-  const int number = sigtimedwait(&all, &info, &kWatchdogPeriod);
+  const int number = sigwaitinfo(&all, &info);
   if (number <= 0 || info.si_code > 0 || number == SIGCHLD || number == SIGCONT) return false;
   state.signals_of_watchdog |= BitOfSignal(number);
   return true;
@@ -107,14 +120,18 @@ bool ReapChildren(WatchdogState& state) {
 }
 
 // Runs until the holder has died and the command's processes are gone, unless the holder kills it earlier.
-[[noreturn]] void Watch(WatchdogState& state, pid_t holder) {
-  for (bool signalled = false;; signalled = NoteSignal(state)) {
+[[noreturn]] void Watch(WatchdogState& state, pid_t holder, timer_t alarm) {
+  for (bool signalled = false;;) {
     const bool changed = ReapChildren(state);
     const bool holder_lives = getppid() == holder;
     if ((changed || signalled) && holder_lives) kill(holder, SIGCHLD);
     if (net_real::Now() >= state.deadline && !state.empty) state.late = true;
-    const size_t killed = state.late || state.kills || !holder_lives ? KillDescendants(getpid(), state.witness) : 0;
+    const bool kills = state.late || state.kills || !holder_lives;
+    const size_t killed = kills ? KillDescendants(getpid(), state.witness) : 0;
     if (!holder_lives && killed == 0) _exit(0);
+    // Only half of the time that is left, because a time daemon may slow the alarm's clock.
+    const Duration left = kills ? 0 : (state.deadline - net_real::Now()) / 2;
+    signalled = NoteSignal(state, alarm, std::clamp(left, kWatchdogPeriod, kWatchdogSleepMax));
   }
 }
 
@@ -125,10 +142,12 @@ bool ReapChildren(WatchdogState& state) {
   AdoptOrphans();
   const pid_t watchdog = getpid();
   const pid_t witness = fork();
-  if (witness == 0) BecomeWitness(state, spawn, watchdog);
+  if (witness == 0) BecomeWitness(state, spawn, watchdog, holder);
   state.witness = std::max(witness, 0);
   Process command;
-  const int error = witness < 0 ? errno : command.Start(spawn);
+  timer_t alarm{};
+  int error = witness < 0 ? errno : MakeAlarm(&alarm);
+  if (error == 0) error = command.Start(spawn);
   state.signals_of_witness = 0;  // They may have come before the command was there.
   state.command = command.pid();
   state.start_error = error;
@@ -136,7 +155,7 @@ bool ReapChildren(WatchdogState& state) {
   setsid();
   // Nothing stays open for the sake of the watchdog: no pipe of the shell, and no connection to the cell.
   CloseFiles(0, kept_file);
-  Watch(state, holder);
+  Watch(state, holder, alarm);
 }
 
 void EraseTree(pid_t root, std::vector<pid_t>& processes) {
@@ -193,7 +212,14 @@ int Watchdog::Start(const SpawnOptions& command, Time deadline, int kept_file) {
   return child < 0 ? fork_error : state_->start_error.load();
 }
 
-void Watchdog::Feed(Time deadline) { state_->deadline = deadline; }
+void Watchdog::Feed(Time deadline) {
+  const Time before = state_->deadline.exchange(deadline);
+  if (deadline < before - kWatchdogPeriod / 10) Wake();
+}
+
+void Watchdog::Wake() const {
+  if (pid_ > 0) kill(pid_, SIGCHLD);
+}
 
 bool Watchdog::HasDied() {
   for (;;) {
@@ -275,6 +301,7 @@ guard::Facts::Rest Watchdog::Rest() const {
 
 void Watchdog::KillProcesses() {
   state_->kills = true;
+  Wake();
   const std::vector<pid_t> processes = Processes();
   SignalCommand(SIGKILL);
   for (const pid_t process : processes) kill(process, SIGKILL);

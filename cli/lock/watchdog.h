@@ -27,7 +27,7 @@ struct WatchdogState;
 std::optional<net_real::Failure> CheckSupervision();
 
 // The holder's side of the watchdog. The holder gets SIGCHLD when the command has ended or stopped, when the job is gone, and
-// when another process has signalled the watchdog.
+// when another process has signalled the watchdog or the witness.
 class Watchdog {
  public:
   Watchdog() = default;
@@ -69,6 +69,9 @@ class Watchdog {
   void KillProcesses();
 
  private:
+  // Has the watchdog look at the shared state.
+  void Wake() const;
+
   pid_t pid_ = 0;                   // The watchdog's process, or 0 once that is gone.
   int lifeline_ = -1;               // The end of a pipe whose other end the command inherits.
   WatchdogState* state_ = nullptr;  // Memory that all three processes share.

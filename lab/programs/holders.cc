@@ -326,12 +326,14 @@ class LockCommand : public Holder {
     const Duration left = absl::ToInt64Nanoseconds(lock_->certain_for());
     const bool late = session_->status().late;
     const bool stopped = job_->lost();
-    const bool killed = job_->Step(Now(), {.belief = {Now() + left, late}}).kill;
+    const guard::Facts facts = {.belief = {Now() + left, late}};
+    const bool killed = job_->Step(Now(), facts).kill;
     if (!stopped && job_->lost() && left > 0) host_.Tell(sim::HolderChecker::kStopsCommand);
     if (killed || Now() >= ends_at) return End(killed ? "kills its command" : "its command ends");
-    checker_.CheckCommandMayRun(left, late, times_.look);
+    const Duration sleep = std::min(job_->Sleep(Now(), facts), ends_at - Now());
+    checker_.CheckCommandMayRun(left, late, sleep);
     RelyFor(left - times_.margin / 2);
-    host_.After(absl::Nanoseconds(times_.look), [this, ends_at] { Look(ends_at); });
+    host_.After(absl::Nanoseconds(sleep), [this, ends_at] { Look(ends_at); });
   }
 
   GuardChecker checker_{world_, program_, [this] { return lock_->certain_for(); }};

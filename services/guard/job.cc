@@ -17,11 +17,15 @@ constexpr Duration kAwaitedSilently = kSecond;
 
 GuardTimes GuardTimes::For(Duration lease) {
   const Duration scale = lease == 0 ? kUsualLease : std::min(lease, kUsualLease);
-  return {.notice = NoticeOf(scale), .margin = scale / 24, .look = scale / 240};
+  return {.notice = NoticeOf(scale), .margin = scale / 24, .look = scale / 240, .rest = scale / 12};
 }
 
 bool GuardTimes::IsNoticeDue(Time now, const Belief& belief) const {
   return now >= belief.lease_end || (belief.keepalive_overdue && belief.lease_end - now < notice + margin);
+}
+
+Duration GuardTimes::Sleep(Time now, const Belief& belief, Time wake_at) const {
+  return std::clamp((std::min(belief.lease_end - notice - margin, wake_at) - now) / 2, look, rest);
 }
 
 bool AsksToEnd(int signal) { return signal == SIGTERM || signal == SIGINT || signal == SIGHUP || signal == SIGQUIT; }
@@ -54,6 +58,11 @@ Orders Job::Step(Time now, const Facts& facts) {
   orders.kill = now >= kill_at_;
   if (orders.kill && now - kill_at_ >= kAwaitedSilently) orders.name_survivors = !std::exchange(named_survivors_, true);
   return orders;
+}
+
+Duration Job::Sleep(Time now, const Facts& facts) const {
+  if (phase_ != Phase::kRuns || facts.command != Facts::kRuns || !unsettled_.empty()) return times_.look;
+  return times_.Sleep(now, facts.belief, rules_.hold_at_most == kNever ? kNever : began_at_ + rules_.hold_at_most);
 }
 
 // Daemons are let go only when it is clear that no request to end has come with the command's exit.

@@ -39,10 +39,14 @@ struct GuardTimes {
   // Returns whether the holder has to be told to stop. A lease that only runs down is not in danger, because a healthy session's
   // KeepAlive is answered in time.
   bool IsNoticeDue(Time now, const Belief& belief) const;
+  // Returns for how long a holder may sleep that has to wake before its notice is due, and at `wake_at`. It must also wake when
+  // the lock is lost. The result is only half of the time that is left, so a slow clock may measure it.
+  Duration Sleep(Time now, const Belief& belief, Time wake_at) const;
 
   Duration notice = 0;  // From SIGTERM to SIGKILL, if the lock may be lost.
   Duration margin = 0;  // SIGKILL is sent at least so long before the lease ends.
-  Duration look = 0;    // The longest time between two steps.
+  Duration look = 0;    // The longest time between two steps while anything is under way.
+  Duration rest = 0;    // The same otherwise. The watchdog learns of a renewal up to so much later.
 };
 
 struct JobRules {
@@ -98,8 +102,10 @@ class Job {
 
   // Records a signal. Returns true if it is the first report of it, which a step settles after kSignalSpread.
   bool Hear(Time now, int signal, Listener listener);
-  // Call it whenever something has happened, and at least every `look`, until it orders the end.
+  // Call it whenever something has happened, and after Sleep at the latest, until it orders the end.
   Orders Step(Time now, const Facts& facts);
+  // Returns for how long nothing is due after a step with these facts.
+  Duration Sleep(Time now, const Facts& facts) const;
 
   // Whether the job was stopped because the lock was not certain. That lock has to be abandoned instead of released.
   bool lost() const { return lost_; }

@@ -105,6 +105,19 @@ TEST(GuardTimesTest, ShrinkWithAShortLeaseOnly) {
   for (const Duration lease : {Duration{0}, 12 * kSecond, 60 * kSecond}) EXPECT_EQ(GuardTimes::For(lease).notice, 3 * kSecond);
 }
 
+TEST(GuardTimesTest, AHolderSleepsLongOnlyWhileNothingIsDue) {
+  const GuardTimes times = GuardTimes::For(kJobLease);
+  const Facts quiet = {.belief = {kJobLease, false}};
+  Job job(0, {.hold_at_most = 5 * kSecond}, times);
+  EXPECT_EQ(job.Sleep(0, quiet), kSecond);
+  EXPECT_EQ(job.Sleep(4800 * kMillisecond, quiet), 100 * kMillisecond) << "the hold ends in 200 ms";
+  EXPECT_EQ(job.Sleep(0, {.belief = {3700 * kMillisecond, false}}), 100 * kMillisecond) << "a notice may be due in 200 ms";
+  EXPECT_EQ(job.Sleep(0, {.belief = {0, false}}), times.look);
+  EXPECT_EQ(job.Sleep(0, {.belief = quiet.belief, .command = Facts::kFailed}), times.look);
+  job.Hear(0, SIGHUP, Listener::kHolder);
+  EXPECT_EQ(job.Sleep(0, quiet), times.look);
+}
+
 TEST(GuardTimesTest, ALeaseThatOnlyRunsDownGivesNoNotice) {
   const GuardTimes times = GuardTimes::For(kJobLease);
   EXPECT_FALSE(times.IsNoticeDue(kJobLease - 1, {kJobLease, false}));
