@@ -97,6 +97,19 @@ TEST_F(BulkTest, AFailedRemovalNamesItsNodeAndCountsWhatItRemoved) {
   EXPECT_THAT(Explain(failed).cause, testing::EndsWith(absl::StrCat("(at least ", nodes - CountNodes(), " nodes were removed)")));
 }
 
+TEST_F(BulkTest, ARemovalKeepsANodeThatWasCreatedAfterItsListing) {
+  Fill(2, 100);
+  const Pending<uint64_t> removal = RemoveTreeAsync(ann_, "/ls/local/t");
+  wired_.loop().RunUntil([this] { return !wired_.cell().Exists("/t/d1/f99"); }, kSecond);
+  wired_.loop().Cut("ann", true);
+  ASSERT_TRUE(wired_.Await(bob_.WriteAsync("/ls/local/t/d1/new", "")).ok());
+  wired_.loop().Cut("ann", false);
+  const Explanation failed = Explain(wired_.Await(removal).status());
+  EXPECT_THAT(failed.cause, testing::StartsWith("/ls/local/t/d1 "));
+  EXPECT_THAT(failed.remedy, testing::EndsWith("remove the tree again"));
+  EXPECT_TRUE(wired_.cell().Exists("/t/d1/new"));
+}
+
 TEST_F(BulkTest, NothingIsRemovedOfTheRootOrOfATreeThatCannotBeListed) {
   Fill(3, 2);
   const size_t nodes = CountNodes();

@@ -243,7 +243,9 @@ TEST_F(TwoCellsTest, AnUnwritableFileDoesNotStallTheOthers) {
   ASSERT_EQ(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).code, 0);
   ASSERT_EQ(Run({"acl", "/ls/east/m/a", "--write", "nobody", "--force"}).code, 0);
   for (const char* const path : {"/ls/global/m/a", "/ls/global/m/b"}) Put(path, "2");
-  EXPECT_THAT(Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).err, HasSubstr("permission_denied"));
+  const std::string error = Run({"mirror", "--once", "/ls/global/m", "/ls/east/m"}).err;
+  EXPECT_THAT(error, HasSubstr("permission_denied"));
+  EXPECT_THAT(error, HasSubstr("(at least 1 node was written or removed)"));
   EXPECT_EQ(Run({"cat", "/ls/east/m/b"}).out, "2");
 }
 

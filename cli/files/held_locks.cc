@@ -19,8 +19,10 @@ std::optional<Failure> RefuseHeldLock(Session& session, const std::string& name,
   for (const LockInfo& lock : *locks) {
     const uint32_t own_holds = own.has_value() && own->path == path_of(lock.path) ? 1 : 0;
     if (lock.holder_count <= own_holds || lock.holders.empty() || (!below && path_of(lock.path) != path_of(name))) continue;
+    const LockParty& holder = lock.holders.front();
+    const std::string whose = holder.principal.empty() ? "" : " of '" + Escaped(holder.principal) + "'";
     return Failure{net_real::kExitConflict, "lock_conflict",
-                   "'" + Escaped(lock.holders.front().principal) + "' holds the lock of " + Escaped(lock.path),
+                   "session " + holder.session + whose + " holds the lock of " + Escaped(lock.path),
                    "wait until it is released, or add --force to take it away"};
   }
   return std::nullopt;

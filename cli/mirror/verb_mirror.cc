@@ -113,6 +113,9 @@ class MirrorRun {
     if (refused) failure.exit_code = net_real::kExitConfig;
     const bool outage = absl::IsDeadlineExceeded(status) || absl::IsUnavailable(status) || absl::IsAborted(status) ||
                         failure.exit_code == net_real::kExitUnavailable;
+    if (const uint64_t changes = args_.once ? mirror_->changes() : 0; changes > 0) {
+      absl::StrAppend(&failure.cause, " (at least ", changes, changes == 1 ? " node was" : " nodes were", " written or removed)");
+    }
     const bool needs_person = failure.code == "foreign_target";
     if (args_.once || needs_person || (!outage && !started_ && !mirror_->has_claimed())) return End(failure);
     if (failure.code == "session_expired" && !equal_ && !standby_) return;  // LookAt says why there is no new session

@@ -20,7 +20,7 @@ namespace bramah::net_real {
 
 // The fault of a dialling end whose peer responds in plaintext.
 inline constexpr std::string_view kPeerSpeaksNoTls =
-    "the peer does not speak TLS; start that replica with --tls and its certificate";
+    "the peer does not speak TLS; start that replica with --tls and its certificate, or connect without TLS";
 
 class TlsFilter {
  public:

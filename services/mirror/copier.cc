@@ -412,6 +412,7 @@ void Copier::Commit(const Job& job, const Changes& changes, const Next& next) {
   batch.CommitAsync(target()).Then(WhileAlive([this, job, made, next](const absl::StatusOr<Batch::Result>& result) {
     if (!result.ok()) return OnRefused(job, made, result.status(), next);
     for (const Change& change : made) ++(change.kind == Change::kRemove ? tally_.removed : tally_.written);
+    changes_ += made.size();
     next();
   }));
 }

@@ -30,6 +30,9 @@ class Copier final : public Task {
 
   void Begin();
 
+  // The nodes whose writing or removal the target has confirmed.
+  uint64_t changes() const { return changes_; }
+
  private:
   using Listing = std::vector<DetailedEntry>;
   using Next = std::function<void()>;
@@ -105,6 +108,7 @@ class Copier final : public Task {
   size_t reading_ = 0;
   bool scans_ = false;  // a scan has not been reported yet
   Tally tally_;
+  uint64_t changes_ = 0;
   std::set<std::string> denied_names_;  // in a dry run
 };
 

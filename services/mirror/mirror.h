@@ -25,6 +25,8 @@ class Mirror {
 
   // Whether it has ever had the right to write the copy.
   bool has_claimed() const { return has_claimed_; }
+  // The nodes that the present attempt is known to have written or removed.
+  uint64_t changes() const { return copier_.has_value() ? copier_->changes() : 0; }
 
  private:
   void Attempt();

@@ -95,10 +95,10 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
 
   // A request that timed out may have removed more.
   absl::Status WithProgress(const absl::Status& failure) const {
-    if (removed_ == 0) return failure;
-    const Explanation said = Explain(failure);
-    const std::string progress = absl::StrCat("at least ", removed_, removed_ == 1 ? " node was" : " nodes were", " removed");
-    return StatusWith(failure.code(), said.word, absl::StrCat(said.cause, " (", progress, ")"), said.remedy);
+    Explanation said = Explain(failure);
+    if (said.word == "not_empty") said.remedy = "stop whoever creates nodes in it, and remove the tree again";
+    if (removed_ > 0) absl::StrAppend(&said.cause, " (at least ", removed_, removed_ == 1 ? " node was" : " nodes were", " removed)");
+    return StatusWith(failure.code(), said.word, said.cause, said.remedy);
   }
 
   const std::shared_ptr<SessionLink> link_;
