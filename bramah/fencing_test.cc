@@ -4,8 +4,10 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "bramah/batch.h"
+#include "bramah/internal/client/leave_at_once.h"
 #include "bramah/recipes.h"
 #include "bramah/testing/wired_library.h"
 #include "gtest/gtest.h"
@@ -186,13 +188,64 @@ TEST_F(FencingTest, AFenceDoesNotChangeWhichConditionAnErrorNames) {
   EXPECT_EQ(Explain(wired_.Await(batch.CommitAsync(ann_)).status()).cause, "/ls/local/tree/state does not satisfy the guard");
 }
 
-TEST_F(FencingTest, ALockByPathCostsThreeEntriesAndIsFreeWhenReleaseReturns) {
+TEST_F(FencingTest, ALockByPathCostsTwoEntriesAndIsFreeWhenReleaseReturns) {
   const auto lock_and_release = [&] {
     Lock lock = Acquire(ann_);
     EXPECT_EQ(WordOf(lock.ReleaseAsync()), "ok");
     EXPECT_EQ(wired_.CountHandles(), 0U);
   };
-  EXPECT_EQ(EntriesOf(lock_and_release), 3U);
+  EXPECT_EQ(EntriesOf(lock_and_release), 2U);
+}
+
+// Eve's cache holds up the removal and the Close behind it, but not the lock.
+TEST_F(FencingTest, ARemovalThatItsSessionHasGivenUpDoesNotLeadToTwoHolders) {
+  const OpenOptions ephemeral = {.create = Create::kMust, .lifetime = Lifetime::kWhileOpen};
+  std::optional<Handle> file = wired_.Await(Handle::OpenAsync(ann_, kFenceLock, ephemeral)).value();
+  Session eve = wired_.Open("eve", {.cache = true});
+  ASSERT_EQ(WordOf(eve.ReadAsync(kFenceLock)), "ok");
+  wired_.Pass(absl::Milliseconds(1));
+  wired_.loop().Cut("eve", true);
+  file->RemoveAsync();
+  file.reset();
+  const absl::StatusOr<Lock> of_ann = wired_.Await(ann_.AcquireAsync(kFenceLock));
+  wired_.Pass(absl::Seconds(1));
+  wired_.loop().Cut("eve", false);
+  const Lock of_bob = Acquire(bob_);
+  EXPECT_FALSE(of_ann.ok() && of_ann->held());
+}
+
+TEST_F(FencingTest, ManyBatchesWithManyConditionsByPathLeaveTheSessionRoomForItsCalls) {
+  std::vector<Pending<Batch::Result>> commits;
+  for (int i = 0; i < 20; ++i) {
+    const std::string own = "/ls/local/own" + std::to_string(i);
+    ASSERT_EQ(WordOf(ann_.WriteAsync(own, "1")), "ok");
+  }
+  for (int i = 0; i < 20; ++i) {
+    Batch conditions;
+    for (int condition = 0; condition < 64; ++condition) conditions.IfContains("/ls/local/own" + std::to_string(i), "1");
+    commits.push_back(conditions.CommitAsync(ann_));
+  }
+  for (const Pending<Batch::Result>& commit : commits) EXPECT_EQ(WordOf(commit), "ok");
+}
+
+TEST_F(FencingTest, OfSeveralMissingNodesAnErrorNamesTheFirst) {
+  const Batch batch = Batch().IfContains(kFencedFile, "1").IfContains("/ls/local/first", "").IfContains("/ls/local/second", "");
+  EXPECT_TRUE(Explain(wired_.Await(batch.CommitAsync(ann_)).status()).cause.starts_with("/ls/local/first "));
+  wired_.Settle();
+  EXPECT_EQ(wired_.CountHandles(), 0U);
+}
+
+TEST_F(FencingTest, ASessionLeavesAtOnceUnlessItHoldsALock) {
+  for (const bool holds : {false, true}) {
+    Session eve = wired_.Open("eve");
+    LeaveAtOnce(eve);
+    const std::optional<Lock> lock = holds ? std::optional(Acquire(eve)) : std::nullopt;
+    wired_.loop().Cut("eve", true);
+    eve.CloseAsync();
+    wired_.Pass(absl::Milliseconds(1));
+    EXPECT_EQ(eve.state() == SessionState::kEnded, !holds);
+    wired_.loop().Cut("eve", false);
+  }
 }
 
 TEST_F(FencingTest, ReleaseGivesUpNoEarlierWriteOfTheHolder) {

@@ -19,6 +19,7 @@ client::ClientConfig ConfigOf(const ClientOptions& options) {
   config.principal = options.tls == nullptr ? options.principal : options.tls->current().self.principal;
   config.endpoints = options.endpoints;
   config.proxies = options.proxies;
+  config.tls = options.tls != nullptr;
   config.cache = options.cache;
   config.cache_ready = options.cache_ready;
   config.cache_handles = options.cache_handles;
@@ -158,12 +159,14 @@ v1::Outcome RealClient::Call(const v1::Command& command, Duration timeout) {
   return late;
 }
 
-void RealClient::EndSession(Duration timeout) {
+void RealClient::EndSession(Duration timeout, bool confirmed) {
   const SessionState state = view().state;
   if (state != SessionState::kActive && state != SessionState::kJeopardy) return;
   v1::Command command;
   command.set_kind(v1::END_SESSION);
-  Call(command, timeout);
+  const auto answered = std::make_shared<bool>(false);
+  Start(command, [answered](const v1::Outcome&) { *answered = true; });
+  RunUntil([&] { return *answered || (!confirmed && view().LeavesNothing()); }, timeout == kNever ? kNever : Now() + timeout);
 }
 
 bool RealClient::RunUntil(const std::function<bool()>& done, Time deadline) {

@@ -52,8 +52,9 @@ class RealClient {
 
   // Asks and runs the loop until the answer is there. TIMED_OUT after `timeout`: the outcome is unknown then.
   v1::Outcome Call(const v1::Command& command, Duration timeout);
-  // Ends the session if there is one; waits for the answer only so long. Nothing is held afterwards.
-  void EndSession(Duration timeout);
+  // Ends the session if there is one; waits for the answer only so long. Nothing is held afterwards. Unless the end has to
+  // be `confirmed`, that of a session which leaves nothing behind is only sent.
+  void EndSession(Duration timeout, bool confirmed = true);
 
   // Asks; `answer` is called once, unless this object goes first.
   void Start(const v1::Command& command, std::function<void(const v1::Outcome&)> answer);

@@ -4,6 +4,7 @@
 
 #include "bramah/cells.h"
 #include "bramah/explanation.h"
+#include "bramah/internal/client/leave_at_once.h"
 #include "bramah/internal/client/outcome_status.h"
 #include "bramah/internal/client/unreached.h"
 #include "core/api/sequencer.h"
@@ -185,7 +186,13 @@ Options OptionsOf(const Context& context, const std::string& cell) {
 
 absl::StatusOr<Session> OpenSession(const Context& context, const std::string& cell) {
   if (const absl::Status status = CheckGlobals(context, cell); !status.ok()) return status;
-  return Session::Open(OptionsOf(context, cell));
+  return OpenSession(OptionsOf(context, cell));
+}
+
+absl::StatusOr<Session> OpenSession(const Options& options) {
+  absl::StatusOr<Session> session = Session::Open(options);
+  if (session.ok()) LeaveAtOnce(*session);
+  return session;
 }
 
 }  // namespace bramah::cli

@@ -45,7 +45,9 @@ std::optional<Failure> NeedReplicas(const Context& context, const std::string& c
 std::optional<Failure> JudgeListed(const Context& context, const std::string& cell, const std::string& name, uint64_t id);
 // Of that cell, or "local". All calls of the session together take no longer than --timeout. REQUIRES: CheckGlobals.
 Options OptionsOf(const Context& context, const std::string& cell);
+// The destructor of such a session waits for the cell only if the session holds something.
 absl::StatusOr<Session> OpenSession(const Context& context, const std::string& cell);
+absl::StatusOr<Session> OpenSession(const Options& options);
 
 }  // namespace bramah::cli
 

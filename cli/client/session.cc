@@ -42,7 +42,7 @@ net_real::ClientOptions CellSession::ClientOptions(std::function<void(const Core
 // What is left to its lease may be taken over by the next life, as if this process had been killed.
 CellSession::~CellSession() {
   if (client_ == nullptr) return;
-  client_->EndSession(Goodbye());
+  client_->EndSession(Goodbye(), /*confirmed=*/!token_path_.empty());
   if (client_->view().state == net_real::SessionState::kNone) token_.Clear();
 }
 

@@ -165,7 +165,7 @@ int RunAcl(const Context& context, const AclArgs& args) {
   if (const absl::Status status = CheckGlobals(context, target.cell); !status.ok()) return Finish(context, status);
   Options options = OptionsOf(context, target.cell);
   if (args.sets()) options.total_timeout = absl::InfiniteDuration();  // A tree may be of any size.
-  absl::StatusOr<Session> session = Session::Open(options);
+  absl::StatusOr<Session> session = OpenSession(options);
   if (!session.ok()) return Finish(context, session.status());
   const AclReader acls(*session, target.cell, context.principal);
   uint64_t generation = 0;

@@ -350,7 +350,7 @@ int RunVerb(const Context& context, const FileArgs& args, Work work) {
   options.only_stale = args.stale;
   // A tree may be of any size, so --timeout applies to each call instead of all together.
   if (args.recursive) options.total_timeout = absl::InfiniteDuration();
-  absl::StatusOr<Session> session = Session::Open(options);
+  absl::StatusOr<Session> session = OpenSession(options);
   if (!session.ok()) return Finish(context, session.status());
   return work(context, args, FormatGlobalName(target.cell, target.path), *session);
 }

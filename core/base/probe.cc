@@ -114,6 +114,8 @@
   X(kRequestAwaitsWindow, "a client held a request back because many of its bytes were unanswered") \
   X(kResponseAwaitsWindow, "a read waited because its client had not taken the earlier responses yet") \
   X(kWritesPacedForMember, "a master limited the rate of large writes for a member that was behind") \
+  X(kStreamReplaced, "a client without a session took another of its dials for its stream") \
+  X(kLockGrantedByOpen, "an Open acquired the lock of its node") \
   /* The end of the list. */
 
 namespace bramah {

@@ -146,6 +146,8 @@ class Cell {
   bool EveryoneOperates() const;
   // Whether no principal is an operator, or can make itself one in that way.
   bool NobodyOperates() const;
+  // The sequencer of the handle's hold; empty unless it holds in that generation.
+  std::string SequencerOf(SessionId session, HandleId handle, Position generation) const;
   // Whether it is an Acquire that would wait for whoever has the lock now.
   bool WouldQueue(const v1::Command& command) const;
   // About how many bytes a snapshot takes for all nodes and znodes.
@@ -339,6 +341,10 @@ class Cell {
   // SET_CONTENTS, ADD, SET_ACL, DELETE, however their node is named: judged, then performed.
   void Change(Entry& entry);
   void Acquire(Entry& entry);
+  // Whether the OPEN of this node also acquires its lock [D-132].
+  bool OpenAcquires(const v1::Command& open, const lock::Node& node) const;
+  // Gives the lock to the command's handle. REQUIRES: that takes no wait.
+  void Grant(lock::Node& node, Entry& entry);
   void Release(Entry& entry);
 
   // ---- Rights (cell_rights.cc)

@@ -27,13 +27,34 @@ void Cell::Acquire(Entry& entry) {
     entry.outcome().set_code(v1::QUEUED);
     SOMETIMES(entry.probes, kLockQueued, true);
   } else {
-    const Position before = node->lock.generation();
-    if (!holds) node->lock.Grant(wanted, delay, entry.position);
-    if (node->lock.generation() != before) TellAcquired(*node, entry);
+    if (!holds) Grant(*node, entry);
     Describe(*node, *node->lock.HoldOf(entry.owner()), entry.outcome());
   }
   tree_.Refresh(*node);
   if (!holds) entry.applied.effect = true;
+}
+
+bool Cell::OpenAcquires(const v1::Command& open, const lock::Node& node) const {
+  const bool asks = (open.mode() == v1::SHARED || open.mode() == v1::EXCLUSIVE) && (open.open_flags() & v1::OPEN_WRITE) != 0;
+  if (!asks || !Knows(v1::FEATURE_OPEN_LOCKS) || node.lock.permits() != std::max(open.permits(), 1U)) return false;
+  return node.lock.Grantable(open.mode(), delays_.At(node.path.view()));
+}
+
+void Cell::Grant(lock::Node& node, Entry& entry) {
+  const lock::Waiter wanted{entry.owner(), RequestSeq(entry.command.seq()), entry.command.mode(), LockTime()};
+  const Position before = node.lock.generation();
+  node.lock.Grant(wanted, delays_.At(node.path.view()), entry.position);
+  if (node.lock.generation() != before) TellAcquired(node, entry);
+}
+
+std::string Cell::SequencerOf(SessionId session, HandleId handle, Position generation) const {
+  const session::Session* const owner = sessions_.Find(session);
+  const session::Handle* const open = owner == nullptr ? nullptr : owner->Find(handle);
+  const lock::Node* const node = open == nullptr ? nullptr : tree_.Find(open->instance);
+  if (node == nullptr) return "";
+  v1::Outcome hold;
+  GetSequencer(*node, {session, handle}, hold);
+  return hold.lock_generation() == generation.value() ? std::move(*hold.mutable_sequencer()) : "";
 }
 
 bool Cell::WouldQueue(const v1::Command& command) const {

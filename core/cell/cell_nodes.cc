@@ -169,6 +169,11 @@ void Cell::Open(Entry& entry) {
   outcome.set_children_changed(node.children_changed().value());
   outcome.set_check_digits(handle.check_digits);
   entry.applied.effect = true;
+  if (!OpenAcquires(command, node)) return;
+  Grant(node, entry);
+  Describe(node, *node.lock.HoldOf(entry.owner()), outcome);
+  tree_.Refresh(node);
+  entry.probes.Reach(PROBE(kLockGrantedByOpen));
 }
 
 // A directory that was made anew under its name is another one.

@@ -228,6 +228,10 @@ void Cell::TouchedByEnd(const session::Session& session, Touches& touches) const
 }
 
 void Cell::TouchedByOpen(const v1::Command& command, Touches& touches) const {
+  if (command.kind() == v1::OPEN && command.mode() != v1::FREE && IsCellPath(command.path())) {
+    const lock::Node* const node = tree_.Resolve(command.path());
+    if (node != nullptr && OpenAcquires(command, *node)) Add(touches, node->instance, v1::CACHE_LOCK_STATE);
+  }
   if (!MayCreate(command) || !IsCellPath(command.path()) || tree_.Resolve(command.path()) != nullptr) return;
   const lock::Node* parent = tree_.Resolve(ParentPath(command.path()));
   if (parent == nullptr) return;

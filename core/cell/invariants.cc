@@ -119,7 +119,7 @@ Problem CheckPermit(const NodeView& node, const HolderView& holder, std::set<uin
   if (same ? holder.generation != lock.generation : holder.generation > lock.generation) {
     return who + " holds with another generation than the lock's";
   }
-  if (holder.generation <= node.instance) return who + " holds with a generation older than the node";
+  if (holder.generation < node.instance) return who + " holds with a generation older than the node";
   return std::nullopt;
 }
 
@@ -130,7 +130,7 @@ Problem CheckHolders(const NodeView& node, const Index& index) {
   if (lock.permits == 0 || lock.permits > lock::kPermitsMax) return node.path + ": has no number of permits that a lock may have";
   if (lock.mode == v1::EXCLUSIVE && lock.holders.size() > lock.permits) return node.path + ": too many hold the lock exclusively";
   if (lock.mode != v1::FREE && !lock.generation) return node.path + ": the lock is held without a generation";
-  if (lock.generation && lock.generation <= node.instance) return node.path + ": the lock generation is older than the node";
+  if (lock.generation && lock.generation < node.instance) return node.path + ": the lock generation is older than the node";
   std::set<std::pair<SessionId, HandleId>> seen;
   std::set<uint32_t> permits;
   for (const HolderView& holder : lock.holders) {

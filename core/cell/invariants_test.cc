@@ -152,7 +152,7 @@ const Broken kBroken[] = {
     {"HoldOfAnEarlierInstance",
      [](CellView& v) {
        v.nodes[2].lock.permits = 2;
-       v.nodes[2].lock.holders[0].generation = v.nodes[2].instance;
+       v.nodes[2].lock.holders[0].generation = v.nodes[2].instance.Prev();
      },
      "older than the node"},
     {"WaitsForAFreePermit", [](CellView& v) { v.nodes[2].lock.permits = 2; }, "could be granted"},

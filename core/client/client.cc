@@ -147,6 +147,8 @@ std::vector<CallView> ClientView::ListCalls() const {
   return list;
 }
 
+bool ClientView::LeavesNothing() const { return calls != nullptr && calls->leaves_nothing(); }
+
 bool ClientView::Holds(HandleId handle) const { return calls != nullptr && calls->beliefs().Holds(handle); }
 bool ClientView::Holds(std::string_view path) const { return calls != nullptr && calls->beliefs().Holds(path); }
 
@@ -292,6 +294,7 @@ void Client::State::UpdateView() {
   view.rereading = calls.any_look();
   view.calls_pending = calls.pending() + stale.pending() + (opening.has_value() ? 1 : 0);
   view.keepalive_overdue = session.Overdue(now);
+  view.stream = connection.stream();
   view.endpoints = &connection.endpoints();
   view.refusal = connection.refusal();
   view.lease_length = session.lease_length();
@@ -359,7 +362,7 @@ void Client::State::On(const Call& call, Effects& out) {
   }
   if (call.command->kind() == v1::OPEN_SESSION) return OpenSession(call, out);
   if (StaleReads::Is(*call.command)) {
-    if (!wanted()) connection.ChooseCell(now, out);
+    if (!wanted()) connection.ChooseCell(now, /*for_session=*/false, out);
     return stale.Accept(now, connection.up(), call.call, *call.command, out);
   }
   if (call.command->kind() == v1::END_SESSION) stale.GiveUp(v1::CANCELLED, out);
@@ -381,7 +384,7 @@ void Client::State::OpenSession(const Call& call, Effects& out) {
   BRAMAH_CHECK(!opening.has_value());
   opening = call.call;
   if (command.has_known_cell()) connection.StartFrom(command.known_cell(), out);
-  connection.ChooseCell(now, out);
+  connection.ChooseCell(now, /*for_session=*/true, out);
   calls.Begin();
   cache_lease = CacheLease();
   session.Open({command.takes_over(), command.former_high(), command.former_low(), command.former_is_gone()}, command.lease_ns());
@@ -540,7 +543,7 @@ void Client::State::CheckLease(Effects& out) {
   const SessionState before = state();
   if (session.Reopen(now)) connection.Drop(out);
   // The session that pinned the cell was lost before the application had it, and that cell may be gone.
-  if (session.creating() && connection.pinned()) connection.ChooseCell(now, out);
+  if (session.creating() && connection.pinned()) connection.ChooseCell(now, /*for_session=*/true, out);
   const bool abandoned = session.Advance(now);
   if (before == SessionState::kActive && session.state() == SessionState::kJeopardy) EnterJeopardy(out);
   if (!abandoned) return;

@@ -29,6 +29,9 @@
 //                 for earlier changes of this client at, above or below its path [D-84].
 //   ACQUIRE       if it has to wait: when it is granted (OK), its handle is closed or released (CANCELLED), or its node deleted
 //                 (STALE_HANDLE). CANCELLED, too, for ever after somebody began to delete the node: open another handle
+//                 Outcome.sequencer is that of the hold, unless the master has not told it
+//   OPEN          with a `mode`, the caller promises an ACQUIRE in that mode or a CLOSE next. If the cell grants the lock with
+//                 the handle, the library keeps it, and answers that ACQUIRE without a message [D-132]
 //   CLOSE         never fails; gives up what is unanswered on the handle (CANCELLED, outcome unknown) [C-25]
 //   POISON        never fails; what is unanswered on the handle and every later call but CLOSE is answered POISONED (outcome
 //                 unknown), so that another thread can stop using it safely; its lock counts as lost, not as released [C-26]
@@ -102,6 +105,8 @@ struct ClientConfig {
   bool backs_off = true;
   // The most bytes of requests that are unanswered, but for the last one. Further requests wait [D-129].
   uint64_t window_bytes = ByteWindow::kLimitMax;
+  // The servers prove their cell by certificates. The other endpoints are then spared their handshakes [D-131].
+  bool tls = false;
 };
 
 // Shortens the timers of `config` so that a client with leases of this length finds a new master in time. From 8 s on the
@@ -191,6 +196,7 @@ struct ClientView {
   uint32_t calls_pending = 0;
   ReplicaId master;    // believed
   bool keepalive_overdue = false;  // an answer was due and has not come
+  ConnId stream;       // the connection that it uses or dials, apart from those that only ask an endpoint for its cell
   // In the order of ClientConfig.endpoints; empty before the first session or stale read.
   const std::vector<EndpointCell>* endpoints = nullptr;
   const Refusal* refusal = nullptr;  // null: no server has said anything since a master answered last
@@ -204,6 +210,8 @@ struct ClientView {
   // Both are in the order of their creation.
   std::vector<HandleView> ListHandles() const;
   std::vector<CallView> ListCalls() const;
+  // Whether END_SESSION has been sent for a session that had no handle, owned file or call. Nobody has to wait for that end.
+  bool LeavesNothing() const;
   // Whether `held` has a lock of this handle, or at this path.
   bool Holds(HandleId handle) const;
   bool Holds(std::string_view path) const;

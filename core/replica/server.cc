@@ -225,6 +225,7 @@ void Server::State::Settle(raft::Context& ctx) {
   MakeRoomIfRemoved(ctx);
   GoOnWithTransfer(ctx);
   if (hello().cell_id() == 0 && cell.id() != 0) JoinCell(ctx, cell.id());
+  standing.SetMaster(raft, site, KnowsMaster(ctx.now) ? raft.leader() : ReplicaId(), ctx.out);
   standing.Follow(ctx, raft);
   AnswerSeekers(ctx);
   MasterContext m = ForMaster(ctx);

@@ -1,7 +1,8 @@
 // A lock operation that is `fenced`: while it holds, the client works through a server that checks sequencers, and through a
 // second handle that it has tied to its own. Both are tried once more when they must no longer work [Chubby §2.4, §2.6].
 //
-//   after the grant     GetSequencer; a request to the resource; Open of the second handle, SetSequencer, SetContents
+//   after the grant     GetSequencer, but for every other one whose grant has the sequencer; a request to the resource;
+//                       Open of the second handle, SetSequencer, SetContents
 //   when it lets go     another request and SetContents, side by side with the Release
 //   when that is over   GetSequencer and SetContents once more, and Close of the second handle
 #include "sim/app/actor.h"
@@ -17,6 +18,7 @@ void Actor::BeginFence(uint32_t id, const v1::Outcome& granted) {
   task.fence.request.session = session_id_;
   task.fence.request.handle = task.handle;
   task.fence.request.acquire = RequestSeq(granted.seq());
+  if (!granted.sequencer().empty() && granted.lock_generation() % 2 == 0) return OnFenced(id, granted);
   NewCall(id, v1::GET_SEQUENCER, OperationOf(task).path()).set_handle(task.handle.value());
 }
 

@@ -496,6 +496,7 @@ void History::Stopped(uint32_t client) {
 void History::Close() {
   pending_.ForEach([this](uint32_t client, CallId call, const Pending& pending) { Unknown(client, call, pending); });
   pending_ = {};
+  book_.Close();
   AddAbsences();
   operations_.erase("/");  // it always exists, and has no contents
   AddPresences();

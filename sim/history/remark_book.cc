@@ -1,5 +1,6 @@
 #include "sim/history/remark_book.h"
 
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -24,7 +25,7 @@ RemarkBook::Asked RemarkBook::Ask(uint32_t client, const v1::Command& command, u
   if (kind == v1::SET_ACL) remark.acl = Sets(command);
   if (kind == v1::OPEN || kind == v1::CREATE) remark.acl.names = NamesOf(command);
   if (kind == v1::CHECK_SEQUENCER || kind == v1::SET_SEQUENCER) asked.sequencer = command.sequencer();
-  if (kind == v1::CHECK_SEQUENCER || kind == v1::ACQUIRE) remark.lock.mode = command.mode();
+  if (kind == v1::CHECK_SEQUENCER || kind == v1::ACQUIRE || kind == v1::OPEN) remark.lock.mode = command.mode();
   const Handle* const handle = kind == v1::OPEN ? nullptr : handles_.Find(client, HandleId(command.handle()));
   if (handle == nullptr) return asked;
   if (kind == v1::RELEASE && !handle->released) remark.lock = handle->hold;
@@ -58,6 +59,7 @@ void RemarkBook::Inherit(std::string_view path, const v1::Outcome& node, uint64_
 void RemarkBook::Opened(uint32_t client, const v1::Outcome& outcome) {
   Handle handle;
   handle.permits = outcome.permits();
+  handle.hold.generation = outcome.lock_generation();
   handles_.Put(client, HandleId(outcome.handle()), std::move(handle));
 }
 
@@ -137,6 +139,11 @@ RemarkBook::Anomaly RemarkBook::Read(Remark remark, bool paged, std::string_view
   if (kind == v1::OPEN || kind == v1::CREATE) {
     const bool named = remark.acl.names != AclRemark().names;
     remark.acl.generation = outcome.created() && named ? 1 : 0;
+    if (outcome.lock_generation() != 0) {
+      if (outcome.lock_mode() != remark.lock.mode) return "grants the lock in a mode that was not requested";
+      remark.lock = {LockRemark::kHeld,         outcome.lock_mode(), outcome.permit(),          outcome.permits(),
+                     outcome.lock_generation(), remark.called,       HandleId(outcome.handle())};
+    }
   } else if (kind == v1::GET_SEQUENCER) {
     remark.lock.kind = LockRemark::kHeld;
     remark.lock.mode = outcome.lock_mode();
@@ -166,7 +173,7 @@ void RemarkBook::Sequenced(const std::string& sequencer, Remark remark, v1::Code
 
 void RemarkBook::Unknown(const Asked& asked, const About& about) {
   Remark remark = asked.remark;
-  const bool acquires = remark.kind == v1::ACQUIRE;
+  const bool acquires = remark.kind == v1::ACQUIRE || (remark.kind == v1::OPEN && remark.lock.mode != v1::FREE);
   if (!acquires && remark.kind != v1::SET_ACL) return;
   // The library gives a revoked hold back when it cancels an Acquire of that handle, so a later Release may end nothing.
   Handle* const handle = acquires ? handles_.Find(remark.client, remark.lock.handle) : nullptr;
@@ -176,7 +183,23 @@ void RemarkBook::Unknown(const Asked& asked, const About& about) {
   remark.answered = UINT64_MAX;
   remark.instance = about.instance;
   remark.lock.kind = acquires ? LockRemark::kAsked : LockRemark::kNothing;
+  if (remark.kind == v1::OPEN) return unknown_opens_[std::string(about.path)].push_back(remark);
   Add(about.path, remark);
+}
+
+void RemarkBook::Close() {
+  for (auto& [path, opens] : std::exchange(unknown_opens_, {})) {
+    const auto known = remarks_.find(path);
+    if (known == remarks_.end()) continue;
+    std::set<uint64_t> instances;
+    for (const Remark& remark : known->second) instances.insert(remark.instance);
+    for (Remark& open : opens) {
+      for (const uint64_t instance : instances) {
+        open.instance = instance;
+        known->second.push_back(open);
+      }
+    }
+  }
 }
 
 void RemarkBook::Add(std::string_view path, const Remark& remark) {

@@ -12,6 +12,7 @@
 #include "core/base/keyed.h"
 #include "sim/history/linearizability.h"
 #include "sim/history/precedence.h"
+#include "sim/history/testing/history_text.h"
 
 namespace bramah::sim {
 namespace {
@@ -453,6 +454,18 @@ TEST(LockHistory, ALockMayPassOnBeforeItsReleaseOnlyAfterACancelledAcquireOfItsH
     users.Call(1, v1::RELEASE, LockUsers::OfTheCell());
     EXPECT_EQ(users.Judge(), is_cancelled ? HistoryVerdict::kOk : HistoryVerdict::kBad);
   }
+}
+
+TEST(LockHistory, OnlyAnOpenWithAModeExplainsAHolderThatNobodyWasToldOf) {
+  const std::string seen = R"(
+call c2 1 open /a create
+answer c2 1 ok handle=1 instance=5 generation=1 created
+call c2 2 stat /a handle=1
+answer c2 2 ok instance=5 generation=1 value= acl=1 lock=9 exclusive holders=1
+)";
+  EXPECT_EQ(JudgeText("call c1 1 open /a exclusive" + seen).verdict.kind, HistoryVerdict::kOk);
+  EXPECT_EQ(JudgeText("call c1 1 open /a" + seen).verdict.kind, HistoryVerdict::kBad);
+  EXPECT_EQ(JudgeText(seen + "call c1 1 open /a exclusive").verdict.kind, HistoryVerdict::kBad);
 }
 
 // A client that holds a lock, in its belief and by its library, and another one that gets it.

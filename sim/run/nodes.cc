@@ -223,6 +223,7 @@ client::ClientConfig MakeClientConfig(const v1::Plan& plan, uint32_t number) {
   for (uint32_t proxy = 1; proxy <= plan.proxies() && number % 4 != 0; ++proxy) {
     if (proxy != number) config.proxies.push_back(absl::StrCat("c", proxy));
   }
+  config.tls = plan.certificates();
   config.grace = timing.grace;
   config.window_bytes /= LimitsDivisorOf(plan);
   config.backs_off = !plan.knobs().no_overload_control();

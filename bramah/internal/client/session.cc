@@ -4,6 +4,8 @@
 #include "absl/strings/str_cat.h"
 #include "bramah/client.h"
 #include "bramah/internal/client/asking.h"
+#include "bramah/internal/client/internal.h"
+#include "bramah/internal/client/leave_at_once.h"
 #include "bramah/internal/client/opening.h"
 #include "bramah/internal/client/session_link.h"
 #include "core/api/path.h"
@@ -78,5 +80,7 @@ Pending<void> Session::CloseAsync(std::optional<absl::Duration> timeout) {
 void Session::Abandon() {
   if (link_ != nullptr) link_->Abandon();
 }
+
+void LeaveAtOnce(Session& session) { Internal::LinkOf(session)->LeaveAtOnce(); }
 
 }  // namespace bramah

@@ -226,6 +226,8 @@ void SessionLink::Tell(v1::Command command) {
 
 bool SessionLink::has_room_to_close() const { return changes_ < kClosingMax; }
 
+size_t SessionLink::spare_calls() const { return kInBackgroundMax - std::min<size_t>(changes_, kInBackgroundMax); }
+
 void SessionLink::StartCloses() {
   for (; !closes_.waiting.empty() && closes_.under_way < kClosingMax && parts_->client != nullptr; closes_.waiting.pop_front()) {
     ++closes_.under_way;

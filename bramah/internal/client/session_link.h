@@ -80,9 +80,13 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   void Tell(v1::Command command);
   // Whether the master would accept a Close that does not wait for its turn.
   bool has_room_to_close() const;
+  // How many calls the library may start at once for the program, without using up those that the session may have.
+  size_t spare_calls() const;
   // Nothing is sent any more; who asks is told that there is no session.
   void Abandon();
   bool abandoned() const;
+  // Abandons the session as soon as its end has been sent, if it leaves nothing behind.
+  void LeaveAtOnce() { leaves_at_once_ = true; }
   // Only on the library's thread: why nobody answers.
   absl::Status Silence() const;
 
@@ -244,6 +248,7 @@ class SessionLink : public std::enable_shared_from_this<SessionLink> {
   std::atomic<Time> rereading_since_ = kNever;
   std::atomic<size_t> changes_ = 0;     // unanswered commands other than reads
   std::atomic<size_t> certainties_ = 0;  // So many calls of AfterCertainty wait.
+  std::atomic<bool> leaves_at_once_ = false;
   std::atomic<uint64_t> closed_by_ = 0;  // The number of the latest question that closes the session, or 0.
 
   // Of this group. The client locks it for each step, so any thread may read the client's view while `belief_` is active.

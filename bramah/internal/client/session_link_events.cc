@@ -22,6 +22,7 @@ void SessionLink::OnStep() {
   }
   // An opening may time out before the wait for a restored cell is over. The next one goes on with that wait [D-100].
   if (view.refusal != nullptr && view.refusal->code == v1::MIXED_CELLS) UpdateRecord();
+  if (leaves_at_once_ && view.LeavesNothing()) return Abandon();
   const bool seeks = view.state != net_real::SessionState::kActive && !asked_.empty();
   if (seeks && IsHopeless(sought_, view)) Run([link = shared_from_this()] { link->GiveUp(true); });
 }

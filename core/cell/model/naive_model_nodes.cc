@@ -62,6 +62,9 @@ void NaiveModel::Open(const v1::Command& command, v1::Outcome& outcome) {
   outcome.set_content_generation(node.content_generation);
   outcome.set_children_changed(node.children_changed);
   applied_.effect = true;
+  const bool asks_for_lock = (features_ & v1::FEATURE_OPEN_LOCKS) != 0 && command.mode() != v1::FREE && writes;
+  const bool is_free = asks_for_lock && node.waits.empty() && Free(path, command.mode());
+  if (is_free && node.permits == std::max(command.permits(), 1U)) Acquire(command, nodes_[path], outcome);
 }
 
 bool NaiveModel::LeadsThrough(std::string path, uint64_t instance) const {

@@ -45,6 +45,7 @@ constexpr Number kNumbers[] = {
     {"undoes", &Step::undoes},         {"abandoned", &Step::abandoned},
     {"secret", &Step::secret},         {"principal", &Step::principal},
     {"caches", &Step::caches},         {"permits", &Step::permits},
+    {"acquires", &Step::acquires},
     {"forged", &Step::forged},         {"lease", &Step::lease},
     {"trusted", &Step::trusted},
     {"made", &Step::made, [](int64_t path) { return kPaths[path].name; }},
@@ -108,6 +109,8 @@ void DrawOpen(Dice& dice, Step& step) {
   if (dice.Percent(60)) step.permits = dice.Percent(2) ? 1'025 : dice.From(1, 3);
   if (dice.Percent(8)) step.through = dice.From(1, 6);
   if (dice.Percent(8)) step.flags = v1::OPEN_OBSERVE;
+  step.acquires = dice.Percent(25);
+  step.exclusive = step.acquires != 0 && dice.Percent(50);
 }
 
 // A command on a handle.

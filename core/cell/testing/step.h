@@ -52,7 +52,8 @@ struct Step {
   int64_t guards = 0;      // BATCH: bits, each a guard
   int64_t parts = 0;       // BATCH: bits, each a change
   int64_t made = 0;        // BATCH: path of what it creates
-  int64_t exclusive = 0;   // ACQUIRE
+  int64_t acquires = 0;    // OPEN: it has a lock mode
+  int64_t exclusive = 0;   // ACQUIRE, and such an OPEN
   int64_t try_only = 0;
   int64_t undoes = 0;     // RELEASE: n > 0: only the Acquire that was the nth call before
   int64_t abandoned = 0;  // END_SESSION

@@ -201,6 +201,7 @@ v1::Command StepClient::Open(const Step& step) {
   const std::string_view contents = empty ? "" : Listing(step.lists);
   v1::Command made = OpenPath(session, seq, handle, PathOf(step), flags, contents);
   made = WithPermits(made, static_cast<uint32_t>(step.permits));
+  if (step.acquires != 0) made.set_mode(step.exclusive != 0 ? v1::EXCLUSIVE : v1::SHARED);
   if (step.through > 0 && !instances.empty()) made.set_through(*FromLast(instances, step.through - 1));
   return WithAcl(Watching(Delayed(made, step.lock_delay * kSecond), static_cast<uint32_t>(step.events)), AclNamesOf(step));
 }

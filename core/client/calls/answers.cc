@@ -4,7 +4,6 @@
 #include "core/api/command_kinds.h"
 #include "core/base/check.h"
 #include "core/client/calls/calls.h"
-#include "core/client/calls/handle_ids.h"
 
 namespace bramah::client {
 
@@ -28,7 +27,7 @@ void Calls::OnOutcome(const Context& context, uint64_t id, const v1::Outcome& ou
     return GoOn(context, handle);
   }
   if (acquire && outcome.code() == v1::OK) {
-    return OnGrant(context, at, {Position(outcome.lock_generation()), outcome.permit()});
+    return OnGrant(context, at, {Position(outcome.lock_generation()), outcome.permit(), outcome.sequencer()});
   }
   // The cell has forgotten why the wait ended. This client has not given it up, and a removal would be STALE_HANDLE.
   if (at->second.stage == Stage::kQueued && outcome.code() == v1::CANCELLED) {
@@ -90,10 +89,11 @@ void Calls::Complete(const Context& context, PendingMap::iterator at, const v1::
   }
   Pending& pending = at->second;
   const bool leave = Has(pending.command.kind(), Trait::kLeaves);
-  const bool remove = pending.command.kind() == v1::DELETE;
+  const bool remove = pending.command.kind() == v1::DELETE || pending.may_delete;
   const Position instance = pending.instance;
   if (leave && outcome.code() == v1::LIMIT_REACHED) return;  // sent again like a lost one
   const HandleId id(pending.command.handle());
+  if (pending.may_delete) handles_.RevokeAll(instance);  // also the handles that were opened since
   Settle(context, pending, outcome);
   Answer(context, pending, leave ? v1::OK : outcome.code(), leave ? nullptr : &outcome);
   if (Handle* const handle = handles_.Find(id); handle != nullptr && handle->issued == at->first) handle->issued = 0;
@@ -181,9 +181,10 @@ void Calls::Settle(const Context& context, const Pending& pending, const v1::Out
   switch (pending.command.kind()) {
     case v1::OPEN:
       if (!ok) return handles_.Erase(id);
-      handles_.Opened(id, Position(outcome.instance()), HoldId(context.session, AtMaster(id)));
+      handles_.Opened(id, Position(outcome.instance()));
       owns_ = owns_ || (outcome.created() && outcome.owner() != 0);
       handle->check_digits = outcome.check_digits();
+      if (outcome.lock_generation() != 0) KeepLockOfOpen(context, pending, outcome, *handle);
       break;
     case v1::DELETE:
       if (ok) Removed(*handle);

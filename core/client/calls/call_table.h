@@ -48,6 +48,7 @@ class CallTable {
     Grant grant;                     // kGranted
     bool keep = true;                // the answer may go into the cache ...
     uint64_t cache_generation = 0;   // ... if that was not emptied since the question was sent
+    bool may_delete = false;         // CLOSE, POISON: it has given up a Delete, which the cell may still apply before it
     std::string left;                // CLOSE, POISON: the path of the handle
     std::vector<HandleId> delayed;   // CLOSE, POISON: other handles of the Batches that it gave up, which wait for it
     std::optional<Listing> listing;  // READ_DIR: the names so far, once there was an answer

@@ -143,7 +143,7 @@ void Calls::PrepareOpen(v1::Command& open) {
   made.open_flags = RightsOf(open);
   made.lock_delay_ns = open.lock_delay_ns();
   // One that is told of events would be told of them for nothing, and is not what is opened again and again.
-  made.may_be_kept = config_->cache && config_->cache_handles && open.events() == 0;
+  made.may_be_kept = config_->cache && config_->cache_handles && open.events() == 0 && open.mode() == v1::FREE;
   if (made.may_be_kept) open.set_caches(true);
   made.keeps_lock = config_->cache_locks && open.lock_delay_ns() == 0 && (open.open_flags() & v1::OPEN_WRITE) != 0;
   watches_.Add(id, open.events());
@@ -227,6 +227,7 @@ bool Calls::GiveUp(const Context& context, HandleId handle, v1::Code code, uint6
       leave.delayed.push_back(other);
     if (pending.command.seq() != 0) leave.command.add_gives_up(pending.command.seq());
     if (pending.command.kind() == v1::DELETE && pending.stage == Stage::kIssued) handles_.RevokeAll(pending.instance);
+    leave.may_delete = leave.may_delete || (pending.command.kind() == v1::DELETE && pending.stage == Stage::kIssued);
     leave.flight.bytes += std::exchange(pending.flight.bytes, 0);  // They are on the link until the answer to `leave`.
     Answer(context, pending, code);
     Erase(at);
@@ -247,6 +248,7 @@ void Calls::AcceptEnd(const Context& context, CallId call) {
   BRAMAH_CHECK(!ending());
   const bool poisoned = std::any_of(calls_.begin(), calls_.end(),
                                     [](const auto& entry) { return entry.second.command.kind() == v1::POISON; });
+  was_idle_ = idle();
   GiveUpAll(context, v1::CANCELLED);
   const auto end = AddOwn(v1::END_SESSION, HandleId());
   end_id_ = end->first;
@@ -393,6 +395,7 @@ bool Calls::Issue(const Context& context, PendingMap::iterator at) {
   }
   // Whatever may free the lock ends the belief before it leaves.
   if (command.kind() == v1::DELETE) EndBeliefsOf(context, HandleId(command.handle()));
+  if (const HandleId id(command.handle()); command.kind() == v1::OPEN) handles_.Opening(id, HoldId(context.session, id));
   BRAMAH_CHECK(!seqs_.full() || RoadOf(command.kind()) != Road::kEntry || IsIssuedAtOnce(command.kind()));
   if (RoadOf(command.kind()) == Road::kEntry) command.set_seq(seqs_.Next());
   calls_.SetStage(at->second, Stage::kIssued);

@@ -125,6 +125,8 @@ class Calls {
   bool idle() const { return handles_.empty() && calls_.empty() && !owns_; }
 
   bool ending() const { return end_id_ != 0; }
+  // As in ClientView.
+  bool leaves_nothing() const { return ending() && was_idle_ && calls_.all().at(end_id_).sent; }
   // Why the session is being ended. REQUIRES: ending().
   v1::SessionEnd end_reason() const {
     BRAMAH_CHECK(ending());
@@ -216,7 +218,7 @@ class Calls {
   void GiveBack(const Context& context, HandleId id);
   void OnGrantItem(const Context& context, const v1::SessionItem& item);
   void OnGrant(const Context& context, PendingMap::iterator at, const Grant& grant);
-  // Whether a Delete of the handle's node waits for its answer.
+  // Whether a Delete of the handle's node waits for its answer, or for that of the Close which has given it up.
   bool Deletes(HandleId id);
   void SettleGrants(const Context& context, Position instance);
   void EndBeliefsOf(const Context& context, HandleId id);
@@ -238,6 +240,7 @@ class Calls {
   // True: the call was answered without the master.
   bool AnswerFromKeptLock(const Context& context, Pending& pending);
   bool KeepLock(const Context& context, Pending& release, Handle& handle);
+  void KeepLockOfOpen(const Context& context, const Pending& open, const v1::Outcome& outcome, Handle& handle);
   bool TakeKeptLock(const Context& context, Pending& acquire, Handle& handle);
   void OnLockRequested(const Context& context, HandleId id);
   void GiveBackKeptLock(const Context& context, HandleId id, Handle& handle);
@@ -295,6 +298,7 @@ class Calls {
   SeqWindow seqs_;
   bool starved_ = false;  // something was not issued because the window was full
   uint64_t end_id_ = 0;   // END_SESSION, while it is unanswered
+  bool was_idle_ = false;  // when the application asked for that
   Time retry_at_ = kNever;
   bool transfers_much_ = false;
   ByteWindow window_;          // of the unanswered requests on the present stream

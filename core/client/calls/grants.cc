@@ -13,7 +13,7 @@ void Calls::OnGrantItem(const Context& context, const v1::SessionItem& item) {
   const auto at = calls_.find(calls_.FindOn(handles_.NameOf(HandleId(item.handle())), is_meant));
   if (at == calls_.end()) return;  // given up since, or told by a Reply
   if (item.kind() == v1::ITEM_LOCK_GRANTED) {
-    return OnGrant(context, at, {Position(item.generation()), item.permit()});
+    return OnGrant(context, at, {Position(item.generation()), item.permit(), item.sequencer()});
   }
   v1::Outcome outcome;
   outcome.set_code(item.denied() ? v1::PERMISSION_DENIED : v1::STALE_HANDLE);
@@ -55,6 +55,7 @@ void Calls::OnGrant(const Context& context, PendingMap::iterator at, const Grant
   outcome.set_lock_generation(grant.generation.value());
   outcome.set_permit(grant.permit);
   outcome.set_lock_mode(pending.command.mode());
+  outcome.set_sequencer(grant.sequencer);
   Complete(context, at, outcome);
 }
 
@@ -67,6 +68,8 @@ void Calls::GiveBack(const Context& context, HandleId id) {
 bool Calls::Deletes(HandleId id) {
   const Handle* const handle = handles_.Find(id);
   const auto deletes = [](const Pending& call) { return call.stage == Stage::kIssued && call.command.kind() == v1::DELETE; };
+  const auto gave_up_delete = [](const Pending& call) { return call.may_delete; };
+  if (handle != nullptr && !handle->revoked && calls_.FindOn(handle->instance, gave_up_delete) != 0) return true;
   return handle != nullptr && (calls_.FindOn(id, deletes) != 0 || calls_.FindOn(handle->instance, deletes) != 0);
 }
 
@@ -106,6 +109,7 @@ void Calls::Revoke(const Context& context, HandleId id, Handle& handle) {
 
 // An Acquire that was sent may have been granted before the lapse, and its answer been lost.
 void Calls::DoubtHolds() {
+  handles_.Upset();
   for (auto& [id, handle] : handles_) {
     if (handle->open && !handle->poisoned && handle->hold) handles_.Doubt(id);
   }

@@ -18,14 +18,20 @@ std::vector<HandleId> HandlesIn(const IdIndex& index, uint64_t key) {
 
 Handles::Map::iterator Handles::Add() { return by_id_.try_emplace(HandleId(++last_), Handle()).first; }
 
-void Handles::Opened(HandleId id, Position instance, uint64_t hold_id) {
+void Handles::Opening(HandleId id, uint64_t hold_id) {
+  Handle* const handle = Find(id);
+  BRAMAH_CHECK(handle != nullptr && !handle->open);
+  handle->hold_id = hold_id;
+  handle->upsets = upsets_;
+  by_hold_id_.Insert(hold_id, id.value());
+}
+
+void Handles::Opened(HandleId id, Position instance) {
   Handle* const handle = Find(id);
   BRAMAH_CHECK(handle != nullptr && !handle->open);
   handle->open = true;
   handle->instance = instance;
-  handle->hold_id = hold_id;
   by_instance_.Insert(instance.value(), id.value());
-  by_hold_id_.Insert(hold_id, id.value());
 }
 
 Handle& Handles::Reopen(HandleId id, Handle handle) {
@@ -92,6 +98,7 @@ std::vector<HandleId> Handles::OfNode(Position instance) const { return HandlesI
 std::vector<HandleId> Handles::OfHold(uint64_t hold_id) const { return HandlesIn(by_hold_id_, hold_id); }
 
 void Handles::RevokeAll(Position instance) {
+  Upset();
   for (const HandleId id : OfNode(instance)) Find(id)->revoked = true;
 }
 

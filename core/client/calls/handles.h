@@ -21,13 +21,15 @@ namespace bramah::client {
 struct Grant {
   Position generation;
   uint32_t permit = 0;
+  std::string sequencer = {};  // empty: the master has not told it
 };
 
 struct Handle {
   std::string path;
   bool open = false;       // Open was answered
   Position instance;       // if open
-  uint64_t hold_id = 0;    // if open: its HoldId
+  uint64_t hold_id = 0;    // its HoldId, once its Open is issued
+  uint64_t upsets = 0;     // Handles::upsets at that time
   uint64_t check_digits = 0;  // if open; sent along with every call
   bool reads = false;      // a read through it succeeded
   bool deleted = false;    // its node is gone by its own Delete: what was granted before went with it
@@ -41,7 +43,7 @@ struct Handle {
   bool lock_wanted = false;  // somebody asked for the lock since the latest Acquire was sent
   v1::LockMode granted_mode = v1::FREE;  // of `hold`
   Grant granted;            // of `hold`
-  bool lock_kept = false;   // the application has released the lock, the library has not
+  bool lock_kept = false;   // the library has the lock, which the application has released or has yet to acquire
   uint32_t open_flags = 0;  // what was asked for, but for creation
   int64_t lock_delay_ns = 0;
   bool may_be_kept = false;  // when it is closed [C-48]
@@ -77,8 +79,9 @@ class Handles {
 
   // A new one, for an Open that is about to be asked for.
   Map::iterator Add();
-  // Its Open has succeeded. REQUIRES: it exists and is not open.
-  void Opened(HandleId id, Position instance, uint64_t hold_id);
+  // Its Open is issued, or has succeeded. REQUIRES: it exists and is not open.
+  void Opening(HandleId id, uint64_t hold_id);
+  void Opened(HandleId id, Position instance);
   // One that was closed, for another use by the id `id`.
   Handle& Reopen(HandleId id, Handle handle);
   // None: there is no such handle.
@@ -95,12 +98,16 @@ class Handles {
   v1::Code Judge(HandleId id) const;
   // What the application calls the handle that the master knows by this id; none: there is none.
   HandleId NameOf(HandleId at_master) const;
-  // The open handles with this instance or HoldId, in ascending order.
+  // The handles with this instance or HoldId, in ascending order.
   std::vector<HandleId> OfNode(Position instance) const;
   std::vector<HandleId> OfHold(uint64_t hold_id) const;
 
   // The node of this instance was deleted, or may have been.
   void RevokeAll(Position instance);
+  // Counts the times at which holds may have ended without a word of the master. It is not known whether that concerns a handle
+  // whose Open is unanswered. RevokeAll is such a time.
+  uint64_t upsets() const { return upsets_; }
+  void Upset() { ++upsets_; }
   // Those of `among` that wait for call `from` wait for call `to` from now on, or, if it is 0, for none; returns which.
   std::vector<HandleId> PassIssued(std::vector<HandleId> among, uint64_t from, uint64_t to);
 
@@ -122,6 +129,7 @@ class Handles {
   IdIndex reopened_;  // by the id at the master
   std::set<HandleId> doubted_;
   LatestFound latest_;
+  uint64_t upsets_ = 0;
   uint64_t last_ = 0;
   uint64_t over_ = 0;  // ids up to here belong to sessions that are over
 };

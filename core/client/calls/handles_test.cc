@@ -63,8 +63,10 @@ TEST(HandlesTest, RevokesThoseOfOneNodeOnly) {
   const HandleId unopened = handles.Add()->first;
   const HandleId one = handles.Add()->first;
   const HandleId other = handles.Add()->first;
-  handles.Opened(one, Position(5), 50);
-  handles.Opened(other, Position(6), 60);
+  handles.Opening(one, 50);
+  handles.Opened(one, Position(5));
+  handles.Opening(other, 60);
+  handles.Opened(other, Position(6));
   handles.RevokeAll(Position());
   handles.RevokeAll(Position(5));
   EXPECT_FALSE(handles.Find(unopened)->revoked);
@@ -75,7 +77,8 @@ TEST(HandlesTest, RevokesThoseOfOneNodeOnly) {
 TEST(HandlesTest, IndexesFollowAHandleThroughItsUses) {
   Handles handles;
   const HandleId id = handles.Add()->first;
-  handles.Opened(id, Position(5), 50);
+  handles.Opening(id, 50);
+  handles.Opened(id, Position(5));
   handles.Doubt(id);
   const Handle closed = *handles.Find(id);
   handles.Erase(id);

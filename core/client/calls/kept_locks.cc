@@ -2,6 +2,8 @@
 // else does [Chubby §2.7, C-49]. The cell has the handle as holder all the while, so nothing is less safe than if the
 // application had not released yet. What may go wrong is that others wait: the lock is given back as soon as one of them is heard
 // of, and whenever that may have been missed.
+//
+// A lock that comes with an Open is kept too, until the Acquire that follows at once [D-132].
 #include <utility>
 #include <vector>
 
@@ -12,7 +14,7 @@ namespace bramah::client {
 bool Calls::AnswerFromKeptLock(const Context& context, Pending& pending) {
   const HandleId id(pending.command.handle());
   Handle* const handle = handles_.Find(id);
-  if (handle == nullptr || !handle->keeps_lock || pending.told) return false;
+  if (handle == nullptr || !(handle->keeps_lock || handle->lock_kept) || pending.told) return false;
   switch (pending.command.kind()) {
     case v1::RELEASE:
       return KeepLock(context, pending, *handle);
@@ -44,6 +46,15 @@ bool Calls::KeepLock(const Context& context, Pending& release, Handle& handle) {
   return true;
 }
 
+// If the hold may have ended while the answer was on its way, the Acquire has to ask the cell.
+void Calls::KeepLockOfOpen(const Context& context, const Pending& open, const v1::Outcome& outcome, Handle& handle) {
+  handle.hold = RequestSeq(open.command.seq());
+  if (handle.upsets != handles_.upsets()) return GiveBack(context, HandleId(open.command.handle()));
+  handle.granted = {Position(outcome.lock_generation()), outcome.permit(), outcome.sequencer()};
+  handle.granted_mode = open.command.mode();
+  handle.lock_kept = true;
+}
+
 bool Calls::TakeKeptLock(const Context& context, Pending& acquire, Handle& handle) {
   const HandleId id(acquire.command.handle());
   const bool kept = std::exchange(handle.lock_kept, false);
@@ -60,6 +71,7 @@ bool Calls::TakeKeptLock(const Context& context, Pending& acquire, Handle& handl
   outcome.set_lock_generation(grant.generation.value());
   outcome.set_permit(grant.permit);
   outcome.set_lock_mode(mode);
+  outcome.set_sequencer(grant.sequencer);
   Answer(context, acquire, v1::OK, &outcome);
   SOMETIMES(context.out.probes(), kKeptLockTaken, true);
   return true;

@@ -13,6 +13,8 @@ namespace {
 
 constexpr size_t kReasonBytesMax = 1'000;
 
+bool SaysItIsMaster(const v1::Hello& server) { return server.member() != 0 && server.located().master() == server.member(); }
+
 }  // namespace
 
 void Connection::Run(Time now, const Session& session, Need need, Effects& out) {
@@ -26,7 +28,8 @@ void Connection::Run(Time now, const Session& session, Need need, Effects& out) 
     slow_dials_ = std::min(slow_dials_ + 1, kSlowDials);
     locator_.TimedOut();
     SOMETIMES(out.probes(), kDialBackedOff, locator_.timeouts() > 1);
-    Abandon(now, CloseReason::kUnreachable, out);
+    SetAside(now, CloseReason::kUnreachable, out);
+    locator_.Fail(now);
   }
   if (phase_ == Phase::kUp && asked_at_ != kNever && now >= asked_at_ + SilenceMax() / 2) {
     const bool again = std::exchange(was_hasty_, SilenceMax() < config_->stall);
@@ -58,6 +61,31 @@ void Connection::Run(Time now, const Session& session, Need need, Effects& out) 
   hello.set_lease_ns(session.chosen_lease());
   hello.set_features(v1::FEATURE_FAREWELL);
   if (pinned_) hello.set_cell_id(cell_.id);
+  if (Races() && !config_->tls) survey_.GreetOthers(now, locator_.endpoint(), dials_, out);
+}
+
+void Connection::SetAside(Time now, CloseReason why, Effects& out) {
+  const Phase phase = std::exchange(phase_, Phase::kIdle);
+  const bool goes_on = phase == Phase::kDialling && Races() && survey_.Adopt(now, {conn_, locator_.endpoint(), dialled_at_});
+  if (phase != Phase::kIdle && !goes_on) out.Close(conn_, why);
+}
+
+void Connection::OnSurveyed(Time now, const Survey::Dial& dial, const ConnUp& up, bool in_use, Effects& out) {
+  if (survey_.IsSilent(dial.endpoint)) return out.Close(dial.conn, CloseReason::kSuperseded);
+  const bool has_master = phase_ == Phase::kUp && SaysItIsMaster(peer_);
+  const bool finds_master = seeks_master_ && SaysItIsMaster(*up.peer) && !has_master;
+  const bool comes_first = dial.adopted && phase_ != Phase::kUp;
+  const bool is_of_cell = config_->cell == kAnyCell || up.peer->cell() == config_->cell;
+  if (in_use || !is_of_cell || !(finds_master || comes_first)) {
+    out.Close(dial.conn, CloseReason::kSuperseded);
+    return AskOthers(now, now - dial.began, up.proven != nullptr, out);
+  }
+  out.probes().Reach(PROBE(kStreamReplaced));
+  SetAside(now, CloseReason::kSuperseded, out);
+  phase_ = Phase::kDialling;
+  conn_ = dial.conn;
+  dialled_at_ = dial.began;
+  locator_.MoveTo(dial.endpoint);
 }
 
 void Connection::SetPingPeriod(Duration period) {
@@ -65,7 +93,9 @@ void Connection::SetPingPeriod(Duration period) {
 }
 
 void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
-  if (survey_.OnUp(up, record_, out) || phase_ != Phase::kDialling || up.conn != conn_) return;
+  const bool in_use = static_cast<bool>(this->up());
+  if (const std::optional<Survey::Dial> dial = survey_.OnUp(up, record_)) OnSurveyed(now, *dial, up, in_use, out);
+  if (phase_ != Phase::kDialling || up.conn != conn_) return;
   if (!IsServer(up)) return Abandon(now, CloseReason::kForeign, out);
   // Such a master may take a call for another one: it would ignore the comparison of a DELETE_AT, for example.
   if (up.peer->proxy().empty() && !HasBaseline(up.peer->features())) {
@@ -76,7 +106,7 @@ void Connection::OnUp(Time now, const ConnUp& up, Effects& out) {
   const CellIdentity peer = IdentityOf(*up.peer);
   survey_.Hear(locator_.endpoint(), peer);
   proven_ = up.proven != nullptr;
-  if (!pinned_) AskOthers(now, now - dialled_at_, out);
+  if (!pinned_) AskOthers(now, now - dialled_at_, proven_, out);
   if (IsForeign(peer)) return Abandon(now, CloseReason::kForeign, out);
   phase_ = Phase::kUp;
   locator_.Greeted();
@@ -136,25 +166,33 @@ void Connection::PinCell() {
   pinned_ = true;
 }
 
-void Connection::ChooseCell(Time now, Effects& out) {
+void Connection::ChooseCell(Time now, bool for_session, Effects& out) {
   pinned_ = false;
-  survey_.Begin(out);
+  seeks_master_ = for_session && Races() && phase_ != Phase::kUp;
+  survey_.Begin(seeks_master_, out);
   if (phase_ != Phase::kUp) return;
   survey_.Hear(locator_.endpoint(), peer_cell_);
-  AskOthers(now, round_trip_, out);
+  AskOthers(now, round_trip_, proven_, out);
 }
 
-void Connection::AskOthers(Time now, Duration round_trip, Effects& out) {
-  proven_ ? survey_.Trust() : survey_.Ask(now, round_trip, dials_, out);
+void Connection::AskOthers(Time now, Duration round_trip, bool proven, Effects& out) {
+  if (proven) return survey_.Trust(out);
+  survey_.Ask(now, round_trip, phase_ == Phase::kDialling ? locator_.endpoint() : "", dials_, out);
 }
 
 void Connection::RunSurvey(Time now, Effects& out) {
   survey_.Run(now, out);
   if (phase_ == Phase::kUp && !pinned_ && IsForeign(peer_cell_)) Abandon(now, CloseReason::kForeign, out);
+  if (!seeks_master_ || !up()) return;
+  // If the master has not answered the survey, it may just have died. The replica holds a request until it knows more [D-69].
+  seeks_master_ = false;
+  const std::string& master = peer_.located().endpoint();
+  if (!master.empty() && !SaysItIsMaster(peer_) && !survey_.IsSilent(master)) NotMaster(now, peer_.located(), out);
 }
 
 void Connection::OnDown(Time now, const ConnDown& down) {
   if (survey_.OnDown(down) || phase_ == Phase::kIdle || down.conn != conn_) return;
+  if (!pinned_) survey_.Miss(locator_.endpoint());
   if (down.refusal != nullptr) Note(down.refusal->code(), down.refusal->reason());
   phase_ = Phase::kIdle;
   locator_.Fail(now);

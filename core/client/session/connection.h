@@ -5,6 +5,9 @@
 // certificate proves to which cell it leads. A session belongs to one cell for its life, by name and id: a replica of another one
 // is turned away before anything is asked there, so it can say nothing about the session.
 //
+// A client without a session and without proxies also looks for the master in that time [D-131]. In plaintext it dials all
+// endpoints together, and keeps the connection whose server says that it is the master. A slow dial goes on beside the next one.
+//
 // A stream that says nothing is asked (Ping) and then abandoned: TCP would take minutes to notice. Any byte counts as
 // life. While calls wait for an answer that happens four times as soon, unless that has turned out to be too soon here, because
 // the same master was found again. Most answers come before there is anything to ask. A client that could miss nothing but its
@@ -38,6 +41,8 @@ class Connection {
 
   // The stream on which messages may be sent; none while there is none, or its cell is in question.
   ConnId up() const { return phase_ == Phase::kUp && (pinned_ || survey_.done()) ? conn_ : ConnId(); }
+  // The same, but also while it is dialled or its cell is in question.
+  ConnId stream() const { return phase_ == Phase::kIdle ? ConnId() : conn_; }
   // Who is at the other end of it.
   ReplicaId member() const { return member_; }
 
@@ -85,7 +90,8 @@ class Connection {
   // From now on only replicas of the present peer's cell will do, until ChooseCell.
   void PinCell();
   // There is no session: whatever cell the endpoints belong to, if it is one and the record admits it. They are asked anew.
-  void ChooseCell(Time now, Effects& out);
+  // `for_session`: only the master will do.
+  void ChooseCell(Time now, bool for_session, Effects& out);
   // They belong to several. ChooseCell asks them again.
   bool mixed() const { return !pinned_ && survey_.mixed(); }
   // Which it is, as far as that is known.
@@ -101,7 +107,8 @@ class Connection {
   // The last one since a master answered; null: none.
   const Refusal* refusal() const { return refusal_.has_value() ? &*refusal_ : nullptr; }
 
-  // Ends a survey that has taken long enough, and leaves a replica that is not of the cell which was found.
+  // Ends a survey that has taken long enough. Leaves a replica that is not of the cell which was found, or that names another
+  // one as the master.
   void RunSurvey(Time now, Effects& out);
   Time SurveyAt() const { return survey_.ends_at(); }
   // When Run has to do with dialling, and with a stream that is up; kNever: nothing to do.
@@ -109,7 +116,13 @@ class Connection {
   Time ProbeAt() const;
 
  private:
-  void AskOthers(Time now, Duration round_trip, Effects& out);
+  void AskOthers(Time now, Duration round_trip, bool proven, Effects& out);
+  // Whether several dials may compete for the stream.
+  bool Races() const { return !pinned_ && config_->proxies.empty(); }
+  // Ends the stream. If that is still being dialled, the survey may go on with it.
+  void SetAside(Time now, CloseReason why, Effects& out);
+  // Makes a dial of the survey the stream, or closes it. `in_use`: there was a stream that is up().
+  void OnSurveyed(Time now, const Survey::Dial& dial, const ConnUp& up, bool in_use, Effects& out);
   void Note(v1::Code code, const std::string& reason);
   // Abandons the stream if the record rejects `met`, and returns whether it does.
   bool Rejects(Time now, const v1::CellRecord& met, Effects& out);
@@ -165,6 +178,7 @@ class Connection {
   v1::CellRecord record_;
   bool proven_ = false;         // by a certificate
   Survey survey_;
+  bool seeks_master_ = false;   // by the greetings, until the first stream since ChooseCell is used
   bool pinned_ = false;
   CellIdentity cell_;           // if pinned
 };

@@ -124,6 +124,12 @@ bool Locator::NotMaster(Time now, const std::string& hint) {
   return true;
 }
 
+void Locator::MoveTo(const std::string& endpoint) {
+  BRAMAH_CHECK(!at_proxy_);
+  endpoint_ = endpoint;
+  by_hint_ = false;
+}
+
 void Locator::Succeed() {
   timeouts_ = 0;
   by_hint_ = false;

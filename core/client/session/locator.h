@@ -56,6 +56,8 @@ class Locator {
   bool NotMaster(Time now, const std::string& hint);
   // Whether the latest hint was ignored because it is an inner endpoint.
   bool skipped_hint() const { return skipped_hint_; }
+  // Another dial has reached `endpoint`, one of the configured ones, and takes the place of the present one.
+  void MoveTo(const std::string& endpoint);
   // The next endpoint is one of the list. REQUIRES: the present one has not been dialled.
   void SkipProxies();
   // A serving master answered from the endpoint: the back-off starts afresh.

@@ -1,9 +1,11 @@
 // Survey: which cell each endpoint of the client's list belongs to, as the servers there say.
 //
 // A list that names two cells would scatter locks and files over both, depending on who answers first. So before a client makes a
-// session, or reads without one, all endpoints of its list are greeted at once: a connection is made, the server's Hello heard,
-// and the connection closed. Nothing of the session is said there. As soon as one of them has answered, the others have a short
-// while to do so too; who is dead costs that much and no more.
+// session, or reads without one, all endpoints of its list are greeted at once: a connection is made, and the server's Hello
+// heard. Nothing of the session is said there. As soon as one of them has answered, the others have a short while to do so too;
+// who is dead costs that much and no more.
+//
+// The survey has all dials that are under way beside the client's stream. It hands each back when its server has answered.
 #ifndef BRAMAH_CORE_CLIENT_SESSION_SURVEY_H_
 #define BRAMAH_CORE_CLIENT_SESSION_SURVEY_H_
 
@@ -43,24 +45,38 @@ CellIdentity IdentityOf(const v1::Hello& hello);
 
 class Survey {
  public:
+  struct Dial {
+    ConnId conn;
+    std::string endpoint;
+    Time began = 0;
+    bool adopted = false;  // It was made for the client's stream.
+  };
+
   explicit Survey(const ClientConfig* config) : config_(config) {}
 
-  // Forgets what was heard; nobody has been asked.
-  void Begin(Effects& out);
+  // Forgets what was heard; nobody has been asked. With `for_session`, any of its connections may come to carry a session.
+  void Begin(bool for_session, Effects& out);
   // Waits for nobody any more.
   void Stop(Effects& out);
   // A server said this of itself at `endpoint`, which need not be one of the list.
   void Hear(const std::string& endpoint, const CellIdentity& cell);
-  // Greets whoever has not been heard, unless that was done since Begin. `dials` counts the client's connections.
-  // `round_trip` is how long the first server took to answer. The others get twice as long, because they may be as far away.
-  void Ask(Time now, Duration round_trip, uint64_t& dials, Effects& out);
+  // The client's own dial of `endpoint` has failed.
+  void Miss(const std::string& endpoint);
+  // Greets all but `own`, which the client dials now, unless anybody was greeted since Begin. `dials` counts its connections.
+  void GreetOthers(Time now, const std::string& own, uint64_t& dials, Effects& out);
+  // The first server has answered after `round_trip`. The others get twice as long, because they may be as far away. Those that
+  // were not greeted together with it are greeted now, except `own`. Later calls do nothing.
+  void Ask(Time now, Duration round_trip, const std::string& own, uint64_t& dials, Effects& out);
+  // Takes over a dial that is under way. Returns false if the survey has no use for it.
+  bool Adopt(Time now, const Dial& dial);
 
   // Nobody has to be asked: a certificate proves the cell, and those of others cannot be reached.
-  void Trust() { asked_ = true; }
+  void Trust(Effects& out);
 
-  // A connection of the survey is up or down. False: it is none of these. A server that `record` rejects counts as silent.
-  // So does a later incarnation, which `record` notes.
-  bool OnUp(const ConnUp& up, v1::CellRecord& record, Effects& out);
+  // Returns the dial whose server has answered, if that is one of the survey's. The caller has to use or close it. A server that
+  // `record` rejects counts as silent. So does a later incarnation, which `record` notes.
+  std::optional<Dial> OnUp(const ConnUp& up, v1::CellRecord& record);
+  // Returns whether the connection was one of the survey's.
   bool OnDown(const ConnDown& down);
   // Whoever has not answered in time is not waited for.
   void Run(Time now, Effects& out);
@@ -74,16 +90,20 @@ class Survey {
   // The cell of the list as far as it is known; no name: nobody has answered.
   CellIdentity cell() const;
   bool Lists(const std::string& endpoint) const;
+  bool IsSilent(const std::string& endpoint) const;
   const std::vector<EndpointCell>& endpoints() const { return endpoints_; }
 
  private:
   bool Concerns(const EndpointCell& endpoint) const;
-  void Finish(size_t at);
+  void Greet(Time now, const std::string& own, uint64_t& dials, Effects& out);
+  Dial Finish(size_t at);
 
   const ClientConfig* config_;
   std::vector<EndpointCell> endpoints_;  // in the order of the list
-  std::vector<ConnId> conns_;            // of the greetings under way, by endpoint; none: there is none
+  std::vector<Dial> dials_;              // that are under way, by endpoint; without a connection if there is none
   size_t under_way_ = 0;
+  bool for_session_ = false;
+  Time greeted_at_ = INT64_MIN;  // by GreetOthers
   bool asked_ = false;
   Time ends_at_ = kNever;
 };

@@ -15,6 +15,8 @@ namespace {
 
 // A client takes no more at once.
 constexpr int kItemsPerReply = 256;
+// The sequencers of so many grants might not fit into a frame.
+constexpr size_t kSequencerBytesPerReply = 64 << 10;
 
 v1::Code TooMuch(const v1::Command& command, uint64_t encoded_bytes) {
   if (encoded_bytes > kCommandBytesMax) return v1::TOO_LARGE;
@@ -79,6 +81,19 @@ void AddMembers(const MasterContext& m, v1::Located& located) {
   for (const v1::Member& member : m.raft.configuration().members()) {
     std::string endpoint = m.site.EndpointOf(m.raft.configuration(), member);
     if (!endpoint.empty()) located.add_members(std::move(endpoint));
+  }
+}
+
+// If some are left over, the next KeepAlive is answered at once.
+void AddItems(const cell::Cell& cell, SessionId session, ItemQueue& items, v1::KeepAliveReply& reply) {
+  size_t sequencer_bytes = 0;
+  for (const ItemQueue::Entry& entry : items.entries()) {
+    if (reply.items_size() == kItemsPerReply || sequencer_bytes >= kSequencerBytesPerReply) break;
+    v1::SessionItem& item = *reply.add_items() = entry.item;
+    items.Sent(item.number());
+    if (item.kind() != v1::ITEM_LOCK_GRANTED) continue;
+    item.set_sequencer(cell.SequencerOf(session, HandleId(item.handle()), Position(item.generation())));
+    sequencer_bytes += item.sequencer().size();
   }
 }
 
@@ -346,11 +361,7 @@ void Master::AnswerKeepAlive(MasterContext& m, SessionId session, Time proven_at
   reply.set_applied_index(m.applied.value());
   if (!IsChannel(lease->conn) && lease->chosen == 0) reply.set_ping_period_ns(length_.PingPeriod());
   SOMETIMES(m.ctx.out.probes(), kPingsSlowed, reply.ping_period_ns() > 0);
-  for (const ItemQueue::Entry& entry : lease->items.entries()) {
-    if (reply.items_size() == kItemsPerReply) break;  // the next KeepAlive is answered at once
-    *reply.add_items() = entry.item;
-    lease->items.Sent(entry.item.number());
-  }
+  AddItems(m.cell, session, lease->items, reply);
   if (const uint64_t version = MembersVersion(m.raft); lease->members_version != 0 && lease->members_version != version) {
     reply.set_members_version(version);
     AddMembers(m, *reply.mutable_located());
@@ -483,6 +494,9 @@ void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& comm
   reply.set_crowded(writes_.crowded());
   reply.set_took_ns(m.ctx.now - pending.received);
   reply.mutable_outcome()->MergeFrom(applied.outcome);
+  if (const Position granted(applied.outcome.lock_generation()); granted) {
+    reply.mutable_outcome()->set_sequencer(m.cell.SequencerOf(pending.session, HandleId(command.handle()), granted));
+  }
   if (Lease* lease = leases_.Find(pending.session)) lease->items.AnsweredOtherwise();
   if (!applied.duplicate) LetKeep(m, pending.conn, command, reply);  // a repeated answer says what was, not what is
 }

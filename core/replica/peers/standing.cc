@@ -44,6 +44,16 @@ void Standing::Announce(const raft::Raft& raft, Effects& out) {
   v1::Hello& accept = out.Listen();
   accept = hello_;
   accept.set_role(v1::Hello::SERVER);
+  if (located_.master() != 0) *accept.mutable_located() = located_;
+}
+
+void Standing::SetMaster(const raft::Raft& raft, const Site& site, ReplicaId master, Effects& out) {
+  if (located_.master() == master.value() && located_in_ == raft.configuration_version()) return;
+  located_in_ = raft.configuration_version();
+  const v1::Member* const member = raft::FindMember(raft.configuration(), master);
+  located_.set_master(master.value());
+  located_.set_endpoint(member == nullptr ? "" : site.EndpointOf(raft.configuration(), *member));
+  Announce(raft, out);
 }
 
 void Standing::SetSite(const raft::Raft& raft, const Site& site, Effects& out) {

@@ -35,6 +35,8 @@ class Standing {
   void CompareMembers(const raft::Raft& raft, const Site& site, Effects& out) const;
   // Announces the site from now on. Call it whenever that may have changed.
   void SetSite(const raft::Raft& raft, const Site& site, Effects& out);
+  // Names `master`, which may be none, to clients from now on [D-131]. Call it once in each step.
+  void SetMaster(const raft::Raft& raft, const Site& site, ReplicaId master, Effects& out);
   // Announces the id of the cell from now on. REQUIRES: it is not 0, and none was known.
   void JoinCell(const raft::Raft& raft, uint64_t cell_id, Effects& out);
   // Updates current() and hello() from the log and from the handshakes of others, and reports a change. Call it once in each
@@ -71,6 +73,8 @@ class Standing {
   v1::Standing standing_ = v1::STANDING_MEMBER;
   Term boot_term_;
   v1::Hello hello_;
+  v1::Located located_;                         // The handshake of accepted connections has this too.
+  uint64_t located_in_ = 0;                     // version of the configuration that `located_` reflects
   uint64_t announced_in_ = 0;                   // version of the configuration that `hello_` reflects
   std::pair<uint64_t, uint64_t> requirements_;  // version of the configuration, and features, at the last UpdateRequirements
   uint64_t features_in_log_ = 0;                // of a leader: enabled by its entries up to `features_read_`, applied or not

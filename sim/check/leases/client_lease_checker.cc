@@ -77,8 +77,10 @@ void ClientLeaseChecker::FollowReply(const v1::Reply& reply) {
   const v1::Code code = reply.outcome().code();
   const bool will_be_repeated = code == v1::WRONG_EPOCH || code == v1::NOT_MASTER;
   if (will_be_repeated) return;
-  const bool is_refusal = code != v1::OK && code != v1::QUEUED;
-  if (is_refusal) acquires_.erase(reply.id());
+  const bool is_refusal = code != v1::QUEUED && (code != v1::OK || reply.outcome().lock_generation() == 0);
+  if (const auto acquire = acquires_.find(reply.id()); is_refusal && acquire != acquires_.end()) {
+    ForgetIfUnasked(acquires_.extract(acquire).mapped());
+  }
   const auto read = reads_.find(reply.id());
   if (read == reads_.end() || Epoch(reply.epoch()) < epoch_) return;
   unverified_.erase(read->second);
@@ -99,12 +101,19 @@ void ClientLeaseChecker::Received(const Message& message) {
 void ClientLeaseChecker::FollowRequest(const v1::Request& request) {
   const v1::CommandKind kind = request.command().kind();
   const HandleId handle(request.command().handle());
-  if (kind == v1::ACQUIRE) acquires_[request.id()] = handle;
+  if (kind == v1::ACQUIRE || (kind == v1::OPEN && request.command().mode() != v1::FREE)) acquires_[request.id()] = handle;
   if (kind == v1::GET_STAT && unverified_.contains(handle)) reads_[request.id()] = handle;
   const bool gives_up_lock = kind == v1::RELEASE || kind == v1::CLOSE || kind == v1::POISON;
   if (!gives_up_lock) return;
   // An Acquire with a higher id was made later, so a retransmission of this request does not undo it.
   std::erase_if(acquires_, [&](const auto& acquire) { return acquire.second == handle && acquire.first < request.id(); });
+  ForgetIfUnasked(handle);
+}
+
+void ClientLeaseChecker::ForgetIfUnasked(HandleId handle) {
+  if (!unverified_.contains(handle)) return;
+  const auto is_of_handle = [handle](const auto& acquire) { return acquire.second == handle; };
+  if (std::ranges::none_of(acquires_, is_of_handle)) unverified_.erase(handle);
 }
 
 void ClientLeaseChecker::Sent(const LocalStep& step, const Message& message) {

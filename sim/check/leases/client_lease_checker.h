@@ -43,6 +43,8 @@ class ClientLeaseChecker {
   void FollowRequest(const v1::Request& request);
   // Keeps `acquires_` and `unverified_` up to date with a response that the client receives.
   void FollowReply(const v1::Reply& reply);
+  // A handle has no lock to verify once all that it had asked for is refused or undone.
+  void ForgetIfUnasked(HandleId handle);
   // Checks that the client believes in no unverified lock. Must be called before the step's message extends `lease_end_`.
   void CheckBeliefs(const LocalStep& step, const client::ClientView& view);
   // Checks a call that the client answers from its cache.
@@ -55,7 +57,7 @@ class ClientLeaseChecker {
   SessionId session_;  // The client's latest session.
   Epoch epoch_;        // The latest epoch that the client has learnt of.
   // The next three fields name handles as the master does, not as the application does.
-  std::map<uint64_t, HandleId> acquires_;  // The Acquires that were neither refused nor undone, by request id.
+  std::map<uint64_t, HandleId> acquires_;  // The requests for a lock that were neither refused nor undone, by id.
   std::set<HandleId> unverified_;          // The handles whose locks an earlier master may have removed unnoticed.
   std::map<uint64_t, HandleId> reads_;     // The reads whose responses will verify such a handle, by request id.
   Time lease_end_ = kLongAgo;              // The latest end of the session's lease that the delivered responses justify.

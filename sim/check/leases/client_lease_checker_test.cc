@@ -67,6 +67,24 @@ TEST_F(ClientLeaseCheckerTest, ALapsedHolderAsksTheNewMasterBeforeItBelieves) {
   EXPECT_EQ(At(1'250), "");
 }
 
+TEST_F(ClientLeaseCheckerTest, ALockThatAnOpenGotBeforeALapseIsBelievedOnlyIfItIsAcquiredAnew) {
+  std::vector<client::HeldLock> held;
+  view_.held = &held;
+  Send<v1::Request>("id: 4 command { kind: OPEN handle: 1 mode: EXCLUSIVE }");
+  Send<v1::Request>("id: 5 command { kind: OPEN handle: 2 mode: EXCLUSIVE }");
+  EXPECT_EQ(At(1'140), "");
+  view_.epoch = Epoch(2);
+  EXPECT_EQ(At(1'150), "");
+  view_.state = client::SessionState::kActive;
+  Send<v1::Request>("id: 6 command { kind: RELEASE handle: 1 }");
+  Send<v1::Request>("id: 7 command { kind: ACQUIRE handle: 1 }");
+  EXPECT_EQ(Believe(1'500), "");
+  held = {{"/a", HandleId(1), v1::EXCLUSIVE, Position(1), RequestSeq(1)}};
+  EXPECT_EQ(At(1'210), "");
+  held.push_back({"/b", HandleId(2), v1::EXCLUSIVE, Position(2), RequestSeq(2)});
+  EXPECT_THAT(At(1'220), StartsWith("lease.session: believes in /b"));
+}
+
 TEST_F(ClientLeaseCheckerTest, TheCacheIsUsedOnlyWithinItsLease) {
   Send<v1::Ping>("number: 1 session: 7");
   EXPECT_EQ(Believe(1'500), "");

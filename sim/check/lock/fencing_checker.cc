@@ -65,7 +65,7 @@ void FencingChecker::Called(Time at, uint32_t client, SessionId session, CallId 
   if (command.kind() == v1::ACQUIRE) released_.erase({client, session, asked.handle});
   if (Is(command.kind(), Fact::kFenced)) {
     const auto tied = tied_.find({client, session, asked.handle});
-    if (tied == tied_.end() && command.kind() != v1::GET_SEQUENCER) return;
+    if (tied == tied_.end() && command.kind() != v1::GET_SEQUENCER && command.kind() != v1::ACQUIRE) return;
     asked.sequencer = tied == tied_.end() ? "" : tied->second;
   } else if (command.kind() != v1::SET_SEQUENCER && command.kind() != v1::CHECK_SEQUENCER) {
     return;
@@ -82,6 +82,7 @@ void FencingChecker::Answered(Time at, uint32_t client, CallId call, const v1::O
     return;
   }
   if (asked.kind == v1::GET_SEQUENCER) CheckToken(at, client, asked, outcome);
+  if (asked.kind == v1::ACQUIRE && !outcome.sequencer().empty()) CheckGrant(at, client, asked, outcome);
   if (!asked.sequencer.empty()) CheckVerdict(at, client, asked, outcome.code());
 }
 
@@ -123,6 +124,20 @@ void FencingChecker::CheckToken(Time at, uint32_t client, const Asked& asked, co
   if (period->mode != said->mode) report("which has the wrong lock mode");
   if (period->until < asked.at) report(absl::StrCat("which became invalid ", TimeText(asked.at - period->until), " earlier"));
   if (!holders_.contains({key, asked.session, client::AtMaster(asked.handle)})) report("which is another holder's");
+}
+
+void FencingChecker::CheckGrant(Time at, uint32_t client, const Asked& asked, const v1::Outcome& grant) {
+  const std::optional<Sequencer> said = ParseSequencer(grant.sequencer());
+  const FencedPeriod* const period = said.has_value() ? Find(*said) : nullptr;
+  reporter_->Judged("sequencer.fencing");
+  if (period != nullptr && said->generation == Position(grant.lock_generation()) && said->permit == grant.permit() &&
+      said->mode == asked.mode && said->path == period->path) {
+    return;
+  }
+  reporter_->Report("sequencer.fencing", at,
+                    absl::StrCat("the grant of generation ", grant.lock_generation(), " has the sequencer ", grant.sequencer(),
+                                 ", which is not that of its hold"),
+                    {Subject::Client(client)});
 }
 
 void FencingChecker::CheckVerdict(Time at, uint32_t client, const Asked& asked, v1::Code code) {

@@ -84,6 +84,7 @@ class FencingChecker {
   const FencedPeriod* Find(const Sequencer& sequencer) const;
   void LookAtHolders(Time at, const std::vector<cell::LockView>& locks);
   void CheckToken(Time at, uint32_t client, const Asked& asked, const v1::Outcome& outcome);
+  void CheckGrant(Time at, uint32_t client, const Asked& asked, const v1::Outcome& grant);
   void CheckVerdict(Time at, uint32_t client, const Asked& asked, v1::Code code);
 
   Reporter* reporter_;

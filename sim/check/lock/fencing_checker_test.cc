@@ -70,6 +70,21 @@ class Fencing : public ::testing::Test {
   uint64_t calls = 0;
 };
 
+TEST_F(Fencing, AGrantHasTheSequencerOfItsOwnHold) {
+  SecondHolds();
+  const auto grant = [this](const std::string& sequencer) {
+    checker.Called(290, 1, kSuccessor, CallId(++calls), Command(v1::ACQUIRE, "", v1::EXCLUSIVE));
+    v1::Outcome outcome;
+    outcome.set_lock_generation(9);
+    outcome.set_sequencer(sequencer);
+    checker.Answered(310, 1, CallId(calls), outcome);
+  };
+  grant(Text(9));
+  EXPECT_FALSE(reporter.first().has_value());
+  grant(Text(7));
+  EXPECT_TRUE(Reported("not that of its hold"));
+}
+
 TEST_F(Fencing, A01EachPermitHasATokenOfItsOwn) {
   cell::LockView one = Lock(21, kHolder, 6);
   cell::LockView other = Lock(22, kSuccessor, 7);

@@ -15,6 +15,9 @@ void FifoChecker::Applied(Time at, const CoreEvent& applied) {
   if (Is(applied.command, Fact::kEndsSession) || Is(applied.command, Fact::kRemovesNode)) deleted_ = true;
   if (Is(applied.command, Fact::kEndsSession)) Ended(applied.session);
   switch (applied.command) {
+    case v1::OPEN:
+      if (applied.generation) arrived_.try_emplace({applied.session, applied.seq}, applied.index);
+      return;
     case v1::ACQUIRE:
       arrived_.try_emplace({applied.session, applied.seq}, applied.index);
       if (applied.code == v1::QUEUED) waiting_.try_emplace(key, Waiter{applied.index, applied.seq, Position(), at});

@@ -10,7 +10,8 @@ namespace bramah::sim {
 bool LockChecker::MayChangeLocks(const CoreEvent& change) {
   const v1::CommandKind kind = change.command;
   return change.effect && (Is(kind, Fact::kEndsSession) || Is(kind, Fact::kRemovesNode) || Is(kind, Fact::kEndsHandle) ||
-                           kind == v1::ACQUIRE || kind == v1::RELEASE || kind == v1::EXPIRE_LOCK_DELAYS);
+                           kind == v1::ACQUIRE || kind == v1::RELEASE || kind == v1::EXPIRE_LOCK_DELAYS ||
+                           (kind == v1::OPEN && change.generation));
 }
 
 void LockChecker::CheckLocks(Time at, ReplicaId replica, const std::vector<cell::LockView>& locks, const cell::Cell* cell) {

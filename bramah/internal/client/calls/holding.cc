@@ -158,6 +158,8 @@ void AcquireOn(const std::shared_ptr<OpenHandle>& handle, bool owns_handle, cons
     }
     holding->fence = outcome->lock_generation();
     holding->permit = outcome->permit();
+    holding->sequencer = outcome->sequencer();
+    holding->has_sequencer = !holding->sequencer.empty();
     if (!holding->released) GiveBackIfRevoked(holding);
     promise.Set(Internal::MakeLock(holding));
   });
@@ -171,6 +173,7 @@ Pending<Lock> AcquireAt(const std::shared_ptr<SessionLink>& link, std::string_vi
   open.set_open_flags(v1::OPEN_WRITE | v1::OPEN_MAY_CREATE | (options.ephemeral ? v1::OPEN_EPHEMERAL : 0));
   open.set_lock_delay_ns(DurationOf(options.lock_delay));
   open.set_permits(std::max(options.permits, 1U));
+  open.set_mode(options.shared ? v1::SHARED : v1::EXCLUSIVE);
   const Deadline until = link->UntilLock(options.timeout);
   const auto promise = PromiseOf<Lock>(link);
   OpenNode(link, open, std::string(path), options.parents ? kPathDepthMax : 0, until,

@@ -44,7 +44,7 @@ struct Holding {
 
 // Asks through the handle, unless the hold is over. The handle may have another lock by then, which this one must not act for.
 void AskAsHolder(const std::shared_ptr<Holding>& holding, v1::Command command, Deadline until, SessionLink::Answered answered);
-// Passes the lock's sequencer to `fetched`. It asks the cell only the first time, and while the lock is not certain.
+// Passes the lock's sequencer to `fetched`. It asks the cell only while the lock is not certain, or if no master has told it yet.
 void FetchSequencer(const std::shared_ptr<Holding>& holding, Deadline until,
                     const std::function<void(const absl::StatusOr<std::string>&)>& fetched);
 

@@ -165,6 +165,8 @@ void ClientSessionChecker::FollowEffects(const ProcessStep& step, bool conn_brok
 }
 
 void ClientSessionChecker::AfterStep(const ProcessStep& step, const ClientRecord& record) {
+  // The client may take a dial of its survey for the session.
+  if (std::holds_alternative<ConnUp>(step.input) && ConnOf(step.input) == step.client->stream) conn_ = step.client->stream;
   const bool on_conn = conn_ && ConnOf(step.input) == conn_;
   // A client that wakes after its grace period closes the connection before it looks at the input, which then means nothing.
   const auto closes = [&](Effects::Ref ref) { return ClosesConnection(step, ref); };
@@ -174,6 +176,8 @@ void ClientSessionChecker::AfterStep(const ProcessStep& step, const ClientRecord
   if (conn_broke) OnConnectionEnded(step, CloseReason::kPeerClosed);
   CheckEvents(step);
   FollowEffects(step, conn_broke);
+  // A slow dial that the client leaves to its survey has timed out, and the back-off begins then.
+  if (conn_ && up_at_ == kNever && step.client->stream != conn_) OnConnectionEnded(step, CloseReason::kUnreachable);
   CheckCreateSessions(step, record);
   CheckEarlyRenewal(step);
   RecordAcquire(step);

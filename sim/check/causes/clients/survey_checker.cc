@@ -15,7 +15,7 @@ void SurveyChecker::AfterStep(const ProcessStep& step) {
   });
 }
 
-// The library makes all dials of a survey in one step, and numbers only the connections of its session.
+// The library makes the dials of a survey in one step, and does not number them.
 void SurveyChecker::RecordDials(const ProcessStep& step) {
   bool survey_began = false;
   for (const Effects::Ref ref : step.effects.ops()) {
@@ -35,6 +35,11 @@ void SurveyChecker::RecordDials(const ProcessStep& step) {
 }
 
 void SurveyChecker::RecordHandshake(const ProcessStep& step, const ConnUp& up) {
+  // The client may take a dial of its survey for the session.
+  if (up.conn == step.client->stream && survey_.contains(up.conn)) {
+    session_conn_ = up.conn;
+    session_dial_ = survey_.at(up.conn);
+  }
   if (up.conn == session_conn_) {
     session_dial_.cell_id = up.peer->cell_id();
     // This handshake replaces what the survey has heard from the same endpoint.

@@ -40,13 +40,15 @@ void SilenceChecker::RestartAfterPause(const ProcessStep& step, const TimerFired
 
 void SilenceChecker::FollowClient(const ProcessStep& step) {
   const auto* const up = std::get_if<ConnUp>(&step.input);
-  if (up != nullptr && up->conn == session_conn_) handshake_time_ = step.local - dialled_at_;
+  if (up != nullptr && up->conn == step.client->stream) {
+    session_conn_ = up->conn;
+    handshake_time_ = step.local - dialled_at_[up->conn];
+  }
+  if (up != nullptr || std::holds_alternative<ConnDown>(step.input)) dialled_at_.erase(ConnOf(step.input));
   for (const Effects::Ref ref : step.effects.ops()) {
     if (ref.op == Effects::Op::kClose && step.effects.close(ref).why == CloseReason::kStalled) has_stalled_ = true;
-    // Only the session's connections are numbered.
-    if (ref.op != Effects::Op::kConnect || step.effects.connect(ref).hello.connection_number() == 0) continue;
-    session_conn_ = step.effects.connect(ref).conn;
-    dialled_at_ = step.local;
+    if (ref.op == Effects::Op::kClose) dialled_at_.erase(step.effects.close(ref).conn);
+    if (ref.op == Effects::Op::kConnect) dialled_at_[step.effects.connect(ref).conn] = step.local;
   }
   if (const auto* const kept = step.Received<v1::KeepAliveReply>()) longest_lease_ = std::max(longest_lease_, kept->lease_ns());
   if (const auto* const made = step.Received<v1::CreateSessionReply>())

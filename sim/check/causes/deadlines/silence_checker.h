@@ -63,7 +63,7 @@ class SilenceChecker {
 
   // The latest connection of a client's session.
   ConnId session_conn_;
-  Time dialled_at_ = 0;
+  std::map<ConnId, Time> dialled_at_;  // The dials that are under way.
   Duration handshake_time_ = 0;  // The time from the dial to the server's handshake, which stands for a round trip.
   Duration longest_lease_ = 0;   // That the client has been given.
   bool has_stalled_ = false;     // The client has closed a connection for its silence, so it knows that its link may be slow.
