@@ -19,6 +19,7 @@
 #include "core/cell/cell.h"
 #include "core/client/client.h"
 #include "core/replica/server.h"
+#include "core/wire/frame.h"
 #include "sim/disk/disk.h"
 
 namespace bramah::sim {
@@ -93,6 +94,10 @@ class WiredCell {
   Time now() const { return now_; }
   // Of all messages that have arrived at clients, without their frames.
   uint64_t bytes_to_clients() const { return bytes_to_clients_; }
+  // Of all messages that have arrived anywhere, with their frames.
+  uint64_t bytes() const { return bytes_; }
+  // The length of the chain of messages that has led to the latest one, if each was sent in response to the one before.
+  uint64_t hops() const { return hops_; }
 
   void Call(int client, CallId call, const v1::Command& command) { StepClient(client, bramah::Call{call, &command}); }
   // Lets the clock of all run, and their timers fire; no message arrives.
@@ -110,6 +115,8 @@ class WiredCell {
     const Letter letter = std::move(queue[nth]);
     queue.erase(queue.begin() + static_cast<ptrdiff_t>(nth));
     const Message message{letter.kind, letter.body.get()};
+    hops_ = letter.hops;
+    bytes_ += kFrameHeaderBytes + 1 + letter.body->ByteSizeLong();
     if (to_client) bytes_to_clients_ += letter.body->ByteSizeLong();
     if (to_client) StepClient(client, bramah::Deliver{link.at_client, message});
     if (!to_client) StepServer(bramah::Deliver{link.at_server, message});
@@ -133,6 +140,7 @@ class WiredCell {
   struct Letter {
     MessageKind kind;
     std::shared_ptr<google::protobuf::Message> body;
+    uint64_t hops;
   };
   struct Link {
     ConnId at_client;
@@ -158,10 +166,10 @@ class WiredCell {
     std::vector<Blob> reads;
   };
 
-  static Letter Copy(const Effects::SendOp& send) {
+  Letter Copy(const Effects::SendOp& send) const {
     std::shared_ptr<google::protobuf::Message> body(send.body->New());
     body->CopyFrom(*send.body);
-    return {send.kind, std::move(body)};
+    return {send.kind, std::move(body), hops_ + 1};
   }
   static void CarryTimer(const Effects& out, Effects::Ref ref, std::map<TimerId, Time>& timers) {
     if (ref.op == Effects::Op::kArm) timers[out.timer(ref).timer] = out.timer(ref).at;
@@ -282,6 +290,8 @@ class WiredCell {
   uint64_t boots_ = 0;
   Time now_ = 100 * kSecond;
   uint64_t bytes_to_clients_ = 0;
+  uint64_t bytes_ = 0;
+  uint64_t hops_ = 0;
 };
 
 }  // namespace bramah::sim

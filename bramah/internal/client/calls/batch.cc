@@ -126,17 +126,26 @@ struct Batch::State {
     return StatusOf(code, NameOf(refused));
   }
 
-  // Binds the guards from `next` on, one after the other, and then sends the batch.
+  // Binds the guards from `next` on, as many at a time as the session has room for, and then sends the batch.
   static void Send(const std::shared_ptr<State>& state, size_t next, const GuardedBatch& batch, const SessionLink::Heard& heard) {
-    while (next < state->binders.size() && state->binders[next] == nullptr) ++next;
-    if (next == state->binders.size()) return batch.link->AskRaw(state->command, "the batch", batch.until, heard);
-    state->binders[next](batch, [=](absl::StatusOr<GuardBinding> binding) {
-      if (!binding.ok()) return heard(binding.status());
-      v1::Command& guard = *state->command.mutable_guards(static_cast<int>(next));
-      guard.set_handle(binding->handle->id);
-      guard.set_sequencer(binding->sequencer);
-      state->bound.push_back(std::move(binding->handle));
-      Send(state, next + 1, batch, heard);
+    const size_t most = std::max<size_t>(batch.link->spare_calls(), 1);
+    std::vector<int> numbers;
+    std::vector<GuardBinder> binders;
+    for (; next < state->binders.size() && binders.size() < most; ++next) {
+      if (state->binders[next] == nullptr) continue;
+      numbers.push_back(static_cast<int>(next));
+      binders.push_back(state->binders[next]);
+    }
+    if (binders.empty()) return batch.link->AskRaw(state->command, "the batch", batch.until, heard);
+    BindAll(binders, batch, [=](absl::StatusOr<std::vector<GuardBinding>> bindings) {
+      if (!bindings.ok()) return heard(bindings.status());
+      for (size_t i = 0; i < numbers.size(); ++i) {
+        v1::Command& guard = *state->command.mutable_guards(numbers[i]);
+        guard.set_handle((*bindings)[i].handle->id);
+        guard.set_sequencer((*bindings)[i].sequencer);
+        state->bound.push_back(std::move((*bindings)[i].handle));
+      }
+      Send(state, next, batch, heard);
     });
   }
 };

@@ -1,5 +1,6 @@
 #include "bramah/internal/client/calls/guard_binders.h"
 
+#include <atomic>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -76,6 +77,30 @@ GuardBinder BinderOfHolding(const std::shared_ptr<Holding>& holding) {
       BindSequencer(batch, lock, *sequencer, bound);
     });
   };
+}
+
+void BindAll(const std::vector<GuardBinder>& binders, const GuardedBatch& batch,
+             std::function<void(absl::StatusOr<std::vector<GuardBinding>>)> bound) {
+  struct Progress {
+    std::vector<absl::StatusOr<GuardBinding>> results;
+    std::atomic<size_t> missing;
+    std::function<void(absl::StatusOr<std::vector<GuardBinding>>)> bound;
+  };
+  const size_t count = binders.size();
+  const auto progress = std::make_shared<Progress>(std::vector<absl::StatusOr<GuardBinding>>(count), count, std::move(bound));
+  for (size_t i = 0; i < count; ++i) {
+    binders[i](batch, [progress, i](absl::StatusOr<GuardBinding> result) {
+      progress->results[i] = std::move(result);
+      const bool is_last = --progress->missing == 0;
+      if (!is_last) return;
+      std::vector<GuardBinding> bindings;
+      for (absl::StatusOr<GuardBinding>& binding : std::exchange(progress->results, {})) {
+        if (!binding.ok()) return progress->bound(binding.status());
+        bindings.push_back(*std::move(binding));
+      }
+      progress->bound(std::move(bindings));
+    });
+  }
 }
 
 absl::Status FenceRefused(const std::string& lock) {

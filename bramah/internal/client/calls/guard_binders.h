@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "bramah/internal/client/calls/holding.h"
 #include "bramah/internal/client/calls/open_handle.h"
@@ -38,6 +39,11 @@ GuardBinder BinderOfSequencer(std::string lock, std::string sequencer);
 // Returns a binder for the sequencer of `holding`, which may belong to another session. The binder uses the lock's own handle
 // where it can [D-123]. It fails without sending the batch if the lock has been released or lost.
 GuardBinder BinderOfHolding(const std::shared_ptr<Holding>& holding);
+
+// Runs all `binders` at once, and then passes their bindings to `bound`, or the error of the first in the list that has failed.
+// REQUIRES: there is at least one.
+void BindAll(const std::vector<GuardBinder>& binders, const GuardedBatch& batch,
+             std::function<void(absl::StatusOr<std::vector<GuardBinding>>)> bound);
 
 // Returns the error of a change that was refused because `lock` is no longer held as its sequencer states.
 absl::Status FenceRefused(const std::string& lock);
