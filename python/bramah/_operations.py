@@ -129,7 +129,10 @@ def add(self: BaseSession, path: str, delta: int, *, if_held: _Fence = _Unfenced
 
 
 def remove(self: BaseSession, path: str, *, if_held: _Fence = _Unfenced.UNFENCED, generation: int | None = None) -> Call[None]:
-    """Removes a file or an empty directory, or raises NotFound. See `write` for the options."""
+    """Removes a file or an empty directory, or raises NotFound. See `write` for the options.
+
+    If its lock is held, the holder loses it, and the path cannot be locked for the holder's lease and the lock-delay.
+    """
     if if_held is not _Unfenced.UNFENCED:
         batch = Batch().if_held(if_held).remove(path)
         return Call(_commit(self, batch if generation is None else batch.if_unchanged(path, generation)), nothing)

@@ -136,7 +136,8 @@ class Request(Generic[Managed]):
 class Subscription(_Closing, Local, Generic[T]):
     """An asynchronous iterator over the current value and later ones. A slow or cancelled reader skips to the latest.
 
-    It raises an Error if its session ends. A keeper's subscription goes on instead, and logs the cause.
+    It ends with an Error if its session ends, or if the cell refuses the read. A keeper's subscription goes on instead, and logs
+    the cause.
     """
 
     def __init__(self, watch: Watch[T]) -> None:
