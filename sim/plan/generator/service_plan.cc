@@ -224,22 +224,24 @@ void ServicePlanner::Depose(Dice& dice, const ServiceAnchor& anchor) {
 
 // The holder sends for most of a lease after the cut, and the cell replaces it a little later. So a delay of one to two leases
 // spreads its messages over the first moments of its successor. If it is paused too, it may take the responses before it notices
-// that its lease has ended.
+// that its lease has ended. Half of these stories have all parts, because some bugs need them all.
 void ServicePlanner::Overtake(Dice& dice, const ServiceAnchor& anchor, const ServiceAnchor& successor) {
+  const bool is_whole = dice.Hit(500'000);
   const Duration delay = dice.In(lease_, 2 * lease_);
   Sever(anchor, 0, v1::Fault::CUT, 2 * lease_, anchor.victim, {"r*"}).set_both_ways(true);
   Sever(anchor, 0, v1::Fault::SLOW_LINK, lease_, anchor.victim, {"c*"}).set_amount(static_cast<uint64_t>(delay));
-  if (dice.Hit(600'000)) {
+  if (is_whole || dice.Hit(600'000)) {
     const Duration sends = dice.In(pace_ / 2, std::min(6 * pace_, lease_ / 2));
     Strike(anchor, sends, v1::Fault::PAUSE, delay + dice.In(0, 4 * pace_), anchor.victim);
   }
-  if (!dice.Hit(700'000)) return;
+  if (!is_whole && !dice.Hit(700'000)) return;
   const ProcessNames receiver = {AnyProcess(dice)};
   const Duration learns = dice.LogIn(5 * kMillisecond, std::max(10 * kMillisecond, 4 * pace_));
   const v1::Fault::Kind restart = dice.Hit(500'000) ? v1::Fault::CRASH_PROCESS : v1::Fault::CRASH_MACHINE;
   Strike(successor, learns, restart, dice.LogIn(kMillisecond, 50 * kMillisecond), receiver);
   // Otherwise the successor's next message would teach the receiver the fence again.
-  if (dice.Hit(600'000)) Sever(successor, learns, v1::Fault::CUT, dice.In(lease_ / 4, lease_), successor.victim, receiver);
+  if (!is_whole && !dice.Hit(600'000)) return;
+  Sever(successor, learns, v1::Fault::CUT, is_whole ? delay : dice.In(lease_ / 4, lease_), successor.victim, receiver);
 }
 
 void ServicePlanner::BlackOut(Dice& dice, const ServiceAnchor& anchor) {
