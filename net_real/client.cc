@@ -167,6 +167,8 @@ void RealClient::EndSession(Duration timeout, bool confirmed) {
   const auto answered = std::make_shared<bool>(false);
   Start(command, [answered](const v1::Outcome&) { *answered = true; });
   RunUntil([&] { return *answered || (!confirmed && view().LeavesNothing()); }, timeout == kNever ? kNever : Now() + timeout);
+  // The request may still wait in its connection, behind a write whose completion has not been handled.
+  if (!*answered) io_.poll();
 }
 
 bool RealClient::RunUntil(const std::function<bool()>& done, Time deadline) {

@@ -20,7 +20,7 @@ Failure FailureOfOutcome(const v1::Outcome& outcome, const std::string& name) {
 }
 
 CellSession::CellSession(const Context& context, const std::string& cell, std::function<void(const CoreEvent&)> on_event)
-    : context_(context), cell_(OptionsOf(context, cell).cell) {
+    : context_(context), cell_(OptionsOf(context, cell).cell), is_observed_(on_event != nullptr) {
   if (!context.endpoints.empty()) client_ = std::make_unique<net_real::RealClient>(ClientOptions(std::move(on_event)));
 }
 
@@ -42,7 +42,7 @@ net_real::ClientOptions CellSession::ClientOptions(std::function<void(const Core
 // What is left to its lease may be taken over by the next life, as if this process had been killed.
 CellSession::~CellSession() {
   if (client_ == nullptr) return;
-  client_->EndSession(Goodbye(), /*confirmed=*/!token_path_.empty());
+  client_->EndSession(Goodbye(), /*confirmed=*/is_observed_ || !token_path_.empty());
   if (client_->view().state == net_real::SessionState::kNone) token_.Clear();
 }
 

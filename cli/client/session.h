@@ -58,6 +58,7 @@ class CellSession {
 
   const Context& context_;
   const std::string cell_;
+  const bool is_observed_ = false;  // Somebody takes its events, including the one of its end.
   Time deadline_ = 0;
   std::string token_path_;
   TokenFile token_;

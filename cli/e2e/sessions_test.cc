@@ -27,6 +27,17 @@ TEST_F(ServersTest, ASessionIsListedWithItsLockAndCanBeEnded) {
   EXPECT_EQ(Run({"sessions", "end", held["session"]}).err.find("bramah: not_found: "), 0u);
 }
 
+// A command does not wait for the end of its session. If that were not sent, the session would stay for its lease.
+TEST_F(ServersTest, ShortCommandsLeaveNoSession) {
+  ASSERT_NO_FATAL_FAILURE(StartOne({"--lease", "60s"}));
+  const std::vector<std::vector<std::string>> commands = {
+      {"put", "/ls/solo/f", "1"}, {"cat", "/ls/solo/f"}, {"acl", "/ls/solo/f"}, {"locks", "list"}, {"sessions", "list"}};
+  for (int round = 0; round < 8; ++round) {
+    for (const std::vector<std::string>& command : commands) ASSERT_EQ(Run(command).code, 0) << command.front();
+  }
+  EXPECT_EQ(json::parse(Run({"sessions", "list", "-o", "json"}).out)["sessions"], json::array());
+}
+
 TEST_F(ServersTest, EachCommandThatWaitsSaysThatAnOperatorEndedItsSession) {
   ASSERT_NO_FATAL_FAILURE(StartOne({"--lease", "6s"}));
   const std::vector<std::vector<std::string>> commands = {{"session"},
