@@ -97,6 +97,15 @@ TEST_F(BulkTest, AFailedRemovalNamesItsNodeAndCountsWhatItRemoved) {
   EXPECT_THAT(Explain(failed).cause, testing::EndsWith(absl::StrCat("(at least ", nodes - CountNodes(), " nodes were removed)")));
 }
 
+TEST_F(BulkTest, ARemovalThatGetsNoResponseNamesANode) {
+  Fill(2, 100);
+  const Pending<uint64_t> removal = RemoveTreeAsync(ann_, "/ls/local/t");
+  wired_.loop().RunUntil([this] { return !wired_.cell().Exists("/t/d1/f99"); }, kSecond);
+  wired_.loop().Cut("ann", true);
+  wired_.Pass(absl::Minutes(1));
+  EXPECT_THAT(Explain(wired_.Await(removal).status()).cause, testing::StartsWith("the removal of /ls/local/t/d"));
+}
+
 TEST_F(BulkTest, ARemovalKeepsANodeThatWasCreatedAfterItsListing) {
   Fill(2, 100);
   const Pending<uint64_t> removal = RemoveTreeAsync(ann_, "/ls/local/t");

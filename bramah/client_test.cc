@@ -352,6 +352,11 @@ TEST_F(SessionTest, TheLeaderIsFollowedThroughNoneAndNeverByItsPredecessorsAddre
   EXPECT_EQ(told, (std::vector<std::string>{"no_leader", "a", "no_leader", "b", "no_leader"}));
 }
 
+TEST_F(SessionTest, AMemberWithASlashInItsNameIsRefused) {
+  EXPECT_TRUE(absl::IsInvalidArgument(wired_.Await(JoinAsync(ann_, "/ls/local", "10.0.0.1/24")).status()));
+  EXPECT_FALSE(wired_.cell().Exists("/10.0.0.1"));
+}
+
 TEST_F(SessionTest, AJoinThatIsCancelledAtAnyStepLeavesNoMember) {
   for (int steps = 0; steps < 40; ++steps) {
     const Pending<Handle> joining = JoinAsync(ann_, "/ls/local/group", std::to_string(steps));

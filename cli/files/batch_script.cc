@@ -28,7 +28,8 @@ const char* const kBatchGrammar =
     "PATH, 'put /ls/local/my file new' when a file named 'my file' exists, or a guard's literal VALUE that is in quotes\n"
     "or ends with a space.\n\n"
     "Every line is checked against the state before the batch. So no line can depend on another, as a file does on its\n"
-    "new directory, and no two can change the same node.\n\n"
+    "new directory, and no two can change the same node. A guard other than 'absent' is an error if its PATH is missing.\n"
+    "So is a put, add or rm, even in the branch that is not taken.\n\n"
     "The script may be UTF-8, or UTF-16 with a byte-order mark. It may have any consistent style of line endings.";
 
 namespace {

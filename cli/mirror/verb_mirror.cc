@@ -82,7 +82,7 @@ class MirrorRun {
     started_ = standby_ = true;
     if (!args_.once) return daemon_.Print({{"standby", args_.target}}, "standby: another mirror maintains this copy");
     End(Failure{net_real::kExitConflict, "lock_conflict", "another mirror maintains " + args_.target,
-                "let that mirror continue, or stop it"});
+                "let that mirror continue, or stop it; one that has failed keeps its lock until its lease ends"});
   }
 
   void OnEqual(const mirror::Tally& tally) {
@@ -114,7 +114,8 @@ class MirrorRun {
     const bool outage = absl::IsDeadlineExceeded(status) || absl::IsUnavailable(status) || absl::IsAborted(status) ||
                         failure.exit_code == net_real::kExitUnavailable;
     if (const uint64_t changes = args_.once ? mirror_->changes() : 0; changes > 0) {
-      absl::StrAppend(&failure.cause, " (at least ", changes, changes == 1 ? " node was" : " nodes were", " written or removed)");
+      failure.cause = absl::StrCat("cannot finish the copy at ", Escaped(args_.target), ": ", failure.cause, " (at least ", changes,
+                                   changes == 1 ? " node was" : " nodes were", " written or removed)");
     }
     const bool needs_person = failure.code == "foreign_target";
     if (args_.once || needs_person || (!outage && !started_ && !mirror_->has_claimed())) return End(failure);

@@ -3,6 +3,7 @@
 #define BRAMAH_BRAMAH_INTERNAL_CLIENT_INTERNAL_H_
 
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "bramah/batch.h"
@@ -15,7 +16,9 @@ namespace bramah {
 
 struct Internal {
   static const std::shared_ptr<SessionLink>& LinkOf(const Session& session) { return session.link_; }
-  static Pending<Batch::Result> Commit(const Batch& batch, const std::shared_ptr<SessionLink>& link);
+  // `subject` names the batch in the error if it gets no response.
+  static Pending<Batch::Result> Commit(const Batch& batch, const std::shared_ptr<SessionLink>& link,
+                                       std::string subject = "the batch");
   static Handle MakeHandle(std::shared_ptr<OpenHandle> open, bool created);
   static const std::shared_ptr<OpenHandle>& OpenOf(const Handle& handle) { return handle.open_; }
   static Lock MakeLock(std::shared_ptr<Holding> holding) { return Lock(std::move(holding)); }

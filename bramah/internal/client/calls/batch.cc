@@ -23,6 +23,7 @@ struct Batch::State {
   std::vector<GuardBinder> binders;                // Each guard has one, which is null if it needs no other handle.
   size_t fences = 0;                               // So many guards at the front are of IfHeld.
   std::vector<std::shared_ptr<OpenHandle>> bound;  // A committed batch keeps these until its response.
+  std::string subject;                             // of a committed batch
   std::vector<std::string> parts;
   std::vector<std::string> others;
   bool otherwise = false;
@@ -136,7 +137,7 @@ struct Batch::State {
       numbers.push_back(static_cast<int>(next));
       binders.push_back(state->binders[next]);
     }
-    if (binders.empty()) return batch.link->AskRaw(state->command, "the batch", batch.until, heard);
+    if (binders.empty()) return batch.link->AskRaw(state->command, state->subject, batch.until, heard);
     BindAll(binders, batch, [=](absl::StatusOr<std::vector<GuardBinding>> bindings) {
       if (!bindings.ok()) return heard(bindings.status());
       for (size_t i = 0; i < numbers.size(); ++i) {
@@ -307,10 +308,11 @@ absl::StatusOr<Batch::Result> Batch::Commit(Session& session) const {
 
 Pending<Batch::Result> Batch::CommitAsync(Session& session) const { return Internal::Commit(*this, Internal::LinkOf(session)); }
 
-Pending<Batch::Result> Internal::Commit(const Batch& batch, const std::shared_ptr<SessionLink>& link) {
+Pending<Batch::Result> Internal::Commit(const Batch& batch, const std::shared_ptr<SessionLink>& link, std::string subject) {
   if (const absl::Status status = batch.state_->Judge(link); !status.ok()) return Failed<Batch::Result>(link, status);
   const auto promise = PromiseOf<Batch::Result>(link);
   const auto state = std::make_shared<Batch::State>(*batch.state_);
+  state->subject = std::move(subject);
   const auto done = [promise, state](const OutcomeView& outcome) {
     state->bound.clear();
     if (!outcome.ok()) return promise.Set(outcome.status());

@@ -22,6 +22,8 @@ struct Membership {
 };
 // The name of the file of `name` in `directory`.
 std::string MemberName(std::string_view directory, std::string_view name);
+// Refuses a name that is not that of a child of the group's directory.
+absl::Status JudgeMemberName(std::string_view name);
 // Makes the member's file, or opens the one that an earlier call of this session has made.
 void JoinAt(const std::shared_ptr<SessionLink>& link, const Membership& member, Deadline until, const Opened& joined);
 // Removes the file of a member.

@@ -38,6 +38,11 @@ std::string MemberName(std::string_view directory, std::string_view name) {
   return absl::StrCat(std::string(directory), directory.ends_with('/') ? "" : "/", std::string(name));
 }
 
+absl::Status JudgeMemberName(std::string_view name) {
+  if (IsCellName(name)) return absl::OkStatus();
+  return BadOption("the member's name is not a valid path component", "leave out slashes and keep it to 1 to 255 bytes");
+}
+
 void JoinAt(const std::shared_ptr<SessionLink>& link, const Membership& member, Deadline until, const Opened& joined) {
   v1::Command open = CommandOf(v1::OPEN);
   absl::Status status = Prepare(link, member.name, &open);
@@ -78,6 +83,7 @@ absl::StatusOr<Handle> Join(Session& session, std::string_view directory, std::s
 Pending<Handle> JoinAsync(Session& session, std::string_view directory, std::string_view name, std::string_view contents) {
   const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
   if (link == nullptr) return Failed<Handle>(link, NothingLeft());
+  if (const absl::Status status = JudgeMemberName(name); !status.ok()) return Failed<Handle>(link, status);
   const auto promise = PromiseOf<Handle>(link);
   const Membership member{MemberName(directory, name), std::string(contents), 1};
   const auto done = [promise](auto joined) {

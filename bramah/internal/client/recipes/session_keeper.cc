@@ -138,10 +138,7 @@ Subscription SessionKeeper::Join(std::string_view directory, std::string_view na
     if (tell != nullptr) callbacks->Run([tell, status = CopyOf(status)] { tell(status); });
   };
   const Membership member{MemberName(directory, name), std::string(contents), kPathDepthMax};
-  return KeepOrRefuse(keeper_, callbacks, JoinAttempt(member, told), told,
-                      IsCellName(name) ? absl::OkStatus()
-                                       : BadOption("the member's name is not a valid path component",
-                                                   "leave out slashes and keep it to 1 to 255 bytes"));
+  return KeepOrRefuse(keeper_, callbacks, JoinAttempt(member, told), told, JudgeMemberName(name));
 }
 
 Subscription SessionKeeper::Follow(std::string_view path, std::function<void(const absl::StatusOr<File>&)> tell) {

@@ -77,7 +77,8 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
     if (group.size() == 1 && !fence_.has_value()) return RemoveAt(link_, group.front()).Via(nullptr).Then(ended);
     Batch batch = fence_.value_or(Batch());
     for (const std::string& name : group) batch.Remove(name);
-    Internal::Commit(batch, link_).Via(nullptr).Then(ended);
+    const std::string others = group.size() == 1 ? "" : " and further nodes";
+    Internal::Commit(batch, link_, absl::StrCat("the removal of ", group.front(), others)).Via(nullptr).Then(ended);
   }
 
   // Somebody else may have removed a node in between. That fails its whole batch, so the others are tried singly.
