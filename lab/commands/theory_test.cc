@@ -100,6 +100,11 @@ TEST(TheoryTest, EachRoundOfALoopHoldsItsLockForATimeOfItsOwn) {
   EXPECT_NEAR(figures.at("grant_mean_ms"), kLanChange, 0.01 * kLanChange);
 }
 
+TEST(TheoryTest, AFreeLockByPathTakesOneChange) {
+  const auto figures = FiguresOfPlan(std::string(kTheoryLan) + "clients: 1 workload { kind: LOCK at_path: true in_flight: 1 }");
+  EXPECT_NEAR(figures.at("grant_mean_ms"), kLanChange, 0.01 * kLanChange);
+}
+
 // The Release that frees the lock also grants it, so a turn is a hold and one change. Each client waits for the other three.
 TEST(TheoryTest, ClientsTakeTurnsAtAContendedLock) {
   const auto figures = FiguresOfPlan(std::string(kTheoryLan) + "clients: 4 workload { kind: LOCK in_flight: 1 hold: 100ms }", 10);

@@ -243,7 +243,8 @@ void Actor::Begin(uint32_t task) {
   if (operation.kind() == v1::Operation::RANDOM) return BeginRandom(task);
   const bool reads = IsRead(operation.kind());
   if (operation.kind() == v1::Operation::LIST_LOCKS || (operation.at_path() && reads)) return ReadAtPath(task);
-  if (operation.at_path()) return ChangeAtPath(task);
+  const bool locks = operation.kind() == v1::Operation::LOCK || operation.kind() == v1::Operation::TRY_LOCK;
+  if (operation.at_path() && !locks) return ChangeAtPath(task);
   if (IsOrder(operation.kind())) return BeginOrder(task);
   if (operation.through_watch() && operation.kind() != v1::Operation::WATCH && UseWatch(task)) return;
   switch (operation.kind()) {
@@ -304,13 +305,12 @@ void Actor::BeginStale(uint32_t task) {
 }
 
 // The kept handle if no other lock of this client uses it, else one of its own, so that clients also compete with themselves. A
-// file that this makes may go with the session, whoever has its lock by then. A lock with a time in the last third of its
-// microsecond is one by path, and always has its own handle.
+// file that this makes may go with the session, whoever has its lock by then. A lock by path always has its own handle.
 void Actor::BeginLock(uint32_t task) {
+  if (OperationOf(tasks_[task]).at_path()) return OpenOwn(task, v1::OPEN_WRITE | v1::OPEN_MAY_CREATE);
   const auto kept = kept_.find(OperationOf(tasks_[task]).path());
   const bool taken = kept != kept_.end() && (kept->second.lock_in_use || kept->second.opening);
   if (taken) return OpenOwn(task, v1::OPEN_WRITE | v1::OPEN_MAY_CREATE | OwnedOr(0, OperationOf(tasks_[task])));
-  if (OperationOf(tasks_[task]).at_ns() % 1'000 >= 667) return OpenOwn(task, v1::OPEN_WRITE | v1::OPEN_MAY_CREATE);
   UseKept(task, true);
 }
 
@@ -377,9 +377,7 @@ void Actor::OpenOwn(uint32_t task, uint32_t flags) {
   v1::Command& open = NewOpen(task, flags);
   const v1::Operation& operation = OperationOf(tasks_[task]);
   // As the library does for a lock by path.
-  if (operation.kind() == v1::Operation::LOCK || operation.kind() == v1::Operation::TRY_LOCK) {
-    open.set_mode(operation.shared() ? v1::SHARED : v1::EXCLUSIVE);
-  }
+  if (operation.at_path()) open.set_mode(operation.shared() ? v1::SHARED : v1::EXCLUSIVE);
   if (operation.kind() == v1::Operation::WATCH) open.set_events(kEverything);
   if (operation.observe()) open.set_events(kEverything | v1::EVENT_LOCK_RELEASED);
 }

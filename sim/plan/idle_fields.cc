@@ -102,7 +102,7 @@ void AddIdleFieldsOfLoad(const Load& load, const IdleFieldList& idle) {
   idle.Add(load.bytes() != 0, "bytes", has_bytes || load.fenced(), "a kind that writes or lists, such as SET, or create_files");
   idle.Add(load.with_stat(), "with_stat", is({Op::GET}), "the kind GET");
   idle.Add(load.rare(), "rare", IsOfZooKeeper(load.kind()), "a kind that begins with ZK_");
-  const bool opens = NamesNode(load.kind()) && !IsOfZooKeeper(load.kind()) && !load.at_path() && !load.stale();
+  const bool opens = NamesNode(load.kind()) && !IsOfZooKeeper(load.kind()) && (locks || !load.at_path()) && !load.stale();
   constexpr char kHandle[] = "an operation that opens a handle, such as LOCK";
   idle.Add(load.lock_delay_ns() != 0, "lock_delay_ns", opens, kHandle);
   idle.Add(load.permits() != 0, "permits", opens, kHandle);

@@ -27,7 +27,7 @@ enum class Stream : uint64_t {
   kRights = 13,       // whether a plan has attempts at what is forbidden, and takeovers among the living
   kBlocks = 14,       // whether the drives of a plan write blocks of 4 KiB
   kStrangers = 15,    // whether replicas of a plan meet another cell
-  kAtPaths = 16,      // whether applications of a plan change files without opening them
+  kAtPaths = 16,      // entity 0: whether applications of a plan change files without opening them; 1: which locks are by path
   kTransfers = 34,    // whether masters of a plan are told to make room for another
   kSaving = 35,       // whether replicas of a plan save their state in small parts
   kMembers = 36,      // who joins and leaves the cell of a plan, and when

@@ -127,7 +127,11 @@ void Availability::Struck(Time at, const Strike& strike) {
 
 void Availability::Called(Time at, ProcessId process, const Call& call, std::string_view) {
   const v1::CommandKind kind = call.command->kind();
-  calls_[{process, call.call}] = {at, kind, kind == v1::ACQUIRE && !call.command->try_only()};
+  const auto open = lock_opens_.extract({process, HandleId(call.command->handle())});
+  calls_[{process, call.call}] = {.at = kind == v1::ACQUIRE && !open.empty() ? open.mapped() : at,
+                                  .kind = kind,
+                                  .may_wait = kind == v1::ACQUIRE && !call.command->try_only(),
+                                  .opens_lock = kind == v1::OPEN && call.command->mode() != v1::FREE};
 }
 
 void Availability::Answered(Time at, ProcessId process, CallId call, const v1::Outcome& outcome) {
@@ -171,6 +175,7 @@ void Availability::Answered(Time at, ProcessId process, CallId call, const v1::O
     case v1::ACQUIRE:
       return count(&Calls::grants);
     case v1::OPEN:
+      if (asked.mapped().opens_lock && !has_failed) lock_opens_[{process, HandleId(outcome.handle())}] = asked.mapped().at;
       return count_failure();
     default:
       return;

@@ -57,7 +57,8 @@ class Availability : public Observer {
   struct Asked {
     Time at = 0;
     v1::CommandKind kind = v1::NONE;
-    bool may_wait = false;  // for another holder
+    bool may_wait = false;    // for another holder
+    bool opens_lock = false;  // by path
   };
   struct Latencies {
     Histogram histogram;
@@ -102,6 +103,8 @@ class Availability : public Observer {
   bool outages_count_ = false;   // for LongestOutage
   Duration longest_outage_ = 0;  // of those that have ended
   std::map<std::pair<ProcessId, CallId>, Asked> calls_;  // in flight
+  // When the Open of a lock by path was called, until the next call on its handle. Its Acquire counts from then.
+  std::map<std::pair<ProcessId, HandleId>, Time> lock_opens_;
   Duration slowest_call_ = 0;
   std::set<Term> terms_;  // of this incarnation's elections
   uint64_t elections_ = 0;

@@ -135,6 +135,7 @@ void AddWork(Layers layers, const PlanOptions& options, const Settings& settings
   if (settings.mixed) {
     AddCrossedWorkloads(settings, plan);
     DivideWork(plan);
+    LockSomeByPath(plan);
     AddHardwareFaults(plan);
     AddScarcity(plan);
   }

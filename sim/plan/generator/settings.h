@@ -230,6 +230,7 @@ void AddWorkloads(const Settings& settings, v1::Plan& plan);
 void AddRareWorkloads(const Settings& settings, v1::Plan& plan);
 void AddLibraryWorkloads(const Settings& settings, v1::Plan& plan);
 void HurrySome(v1::Plan& plan);
+void LockSomeByPath(v1::Plan& plan);
 // service_plan.cc. The plans of kCellProfile are those of the default swarm, with the service as their clients.
 inline constexpr char kServiceProfile[] = "service";
 inline constexpr char kServiceDisksProfile[] = "service-disks";

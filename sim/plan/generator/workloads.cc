@@ -207,6 +207,15 @@ void HurrySome(v1::Plan& plan) {
   }
 }
 
+void LockSomeByPath(v1::Plan& plan) {
+  Dice dice(plan.seed(), Stream::kAtPaths, 1);
+  const auto draw = [&dice](auto& load) {
+    if (load.kind() == v1::Operation::LOCK || load.kind() == v1::Operation::TRY_LOCK) load.set_at_path(dice.Hit(333'000));
+  };
+  std::ranges::for_each(*plan.mutable_workload(), draw);
+  std::ranges::for_each(*plan.mutable_operation(), draw);
+}
+
 void AskService(const PlanOptions& options, v1::Plan& plan) {
   plan.clear_operation();
   plan.clear_workload();
