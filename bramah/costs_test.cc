@@ -80,19 +80,20 @@ class CostScene {
   void Begin() {
     Quieten();
     hops_ = wired.loop().cell().hops();
-    position_ = wired.position();
+    entries_ = wired.loop().cell().entries();
     bytes_ = wired.loop().cell().bytes();
   }
   // Entries and bytes include what the library sends after the result.
   void End() {
     const uint64_t round_trips = (wired.loop().cell().hops() - hops_ + 1) / 2;
     Quieten();
-    counts_ = absl::StrCat(round_trips, " | ", wired.position() - position_, " | ", wired.loop().cell().bytes() - bytes_);
+    const uint64_t entries = wired.loop().cell().entries() - entries_;
+    counts_ = absl::StrCat(round_trips, " | ", entries, " | ", wired.loop().cell().bytes() - bytes_);
   }
 
   bool told_ = false;
   uint64_t hops_ = 0;
-  uint64_t position_ = 0;
+  uint64_t entries_ = 0;
   uint64_t bytes_ = 0;
   std::string counts_;
 };

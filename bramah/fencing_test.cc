@@ -115,16 +115,24 @@ TEST_F(FencingTest, AFormerHolderChangesNothingHoweverItLostTheLock) {
   }
 }
 
-// Each condition by path takes a round trip, during which the removal goes on.
+// A condition by path takes a round trip, during which the removal goes on. The batch begins after each of its steps in turn.
 TEST_F(FencingTest, OtherwiseIsRefusedIfTheLocksFileIsRemovedWhileTheBatchIsOnItsWay) {
-  Lock lock = Acquire(ann_);
-  ASSERT_EQ(WordOf(lock.SequencerAsync()), "ok");
-  Batch batch = Batch().IfHeld(lock);
-  for (int i = 0; i < 20; ++i) batch.IfContains(kFencedFile, "other");
-  const Pending<Batch::Result> fenced = batch.Otherwise().Write(kFencedFile, "2").CommitAsync(ann_);
-  ASSERT_EQ(WordOf(ann_.RemoveAsync(kFenceLock)), "ok");
-  EXPECT_EQ(WordOf(fenced), "sequencer_invalid");
-  EXPECT_EQ(State(), "1");
+  int refused = 0;
+  for (int steps = 0; steps < 30; ++steps) {
+    const std::string path = "/lock" + std::to_string(steps);
+    const std::string made = "/made" + std::to_string(steps);
+    const Lock lock = wired_.Await(ann_.AcquireAsync("/ls/local" + path)).value();
+    wired_.Settle();
+    const Pending<void> removal = bob_.RemoveAsync("/ls/local" + path);
+    wired_.loop().RunUntil([left = steps]() mutable { return left-- == 0; }, kSecond);
+    Batch batch = Batch().IfHeld(lock).IfContains(kFencedFile, "other");
+    const Pending<Batch::Result> fenced = batch.Otherwise().Create("/ls/local" + made, "").CommitAsync(ann_);
+    wired_.loop().RunUntil([&] { return !wired_.cell().Exists(path); }, kSecond);
+    const bool was_in_time = wired_.cell().Exists(made);
+    EXPECT_EQ(WordOf(fenced) == "ok", was_in_time) << steps;
+    refused += WordOf(removal) == "ok" && !was_in_time;
+  }
+  EXPECT_GT(refused, 0);
 }
 
 TEST_F(FencingTest, AnEmptyMalformedOrForgedSequencerWritesNothing) {
@@ -210,8 +218,9 @@ TEST_F(FencingTest, ARemovalThatItsSessionHasGivenUpDoesNotLeadToTwoHolders) {
   const absl::StatusOr<Lock> of_ann = wired_.Await(ann_.AcquireAsync(kFenceLock));
   wired_.Pass(absl::Seconds(1));
   wired_.loop().Cut("eve", false);
-  const Lock of_bob = Acquire(bob_);
-  EXPECT_FALSE(of_ann.ok() && of_ann->held());
+  wired_.Pass(absl::Seconds(30));  // The name of a removed file becomes free.
+  const absl::StatusOr<Lock> of_bob = wired_.Await(bob_.AcquireAsync(kFenceLock));
+  EXPECT_NE(of_ann.ok() && of_ann->held(), of_bob.ok() && of_bob->held());
 }
 
 TEST_F(FencingTest, ManyBatchesWithManyConditionsByPathLeaveTheSessionRoomForItsCalls) {

@@ -78,6 +78,7 @@ class Fuzz {
     if (Chance(15)) command.set_kind(v1::OPEN_SESSION);
     command.set_path("/" + std::to_string(Pick(5)));
     command.set_mode(Chance(50) ? v1::SHARED : v1::EXCLUSIVE);
+    if (command.kind() == v1::OPEN && Chance(70)) command.clear_mode();
     command.set_try_only(Chance(20));
     command.set_handle(1 + Pick(10 + h_.Requests(v1::OPEN).size()));
     const CallId opened = opens_.empty() ? CallId() : opens_[opens_.size() - 1 - Pick(std::min<size_t>(opens_.size(), 6))];
@@ -187,6 +188,10 @@ class Fuzz {
     if (h_.dials.empty()) return;
     if (Chance(25)) return h_.Step(ConnDown{h_.conn(), CloseReason::kPeerClosed});
     h_.Accept(1 + static_cast<uint32_t>(Pick(3)), Chance(97) ? "demo" : "elsewhere");
+    // Slow dials go on beside the latest.
+    for (const size_t latest = h_.dials.size() - 1; dials_ended_ < latest; ++dials_ended_) {
+      h_.Step(ConnDown{h_.dials[dials_ended_].conn, CloseReason::kUnreachable});
+    }
   }
 
   template <class M>
@@ -305,6 +310,7 @@ class Fuzz {
   std::set<HandleId> told_;
   std::map<std::pair<uint64_t, uint64_t>, std::pair<uint64_t, std::string>> commands_;
   std::map<uint64_t, uint64_t> first_outstanding_;
+  size_t dials_ended_ = 0;
   size_t sent_read_ = 0;
   size_t events_read_ = 0;
 };

@@ -50,17 +50,15 @@ TEST(ClientLocation, GoesThroughTheListWithBackOffWhileNobodyAnswers) {
   EXPECT_EQ(tried.size(), 3u);
 }
 
-TEST(ClientLocation, ADialThatHangsIsGivenUpAndTheNextMayTakeTwiceAsLong) {
+TEST(ClientLocation, ADialThatHangsMakesWayAndTheNextMayTakeTwiceAsLong) {
   Harness h;
   h.Call(v1::OPEN_SESSION);
   for (size_t dial = 0; dial < 6; ++dial) {
-    const Time end = h.timers.at(TimerId::kConnect);
-    EXPECT_NEAR(end - h.now, std::min(h.config.stall, h.config.stall / 8 << dial), kMillisecond);
-    h.RunTo(end - 1);
-    EXPECT_EQ(h.closes.size(), dial);
+    const Time end = h.now + std::min(h.config.stall, h.config.stall / 8 << dial);
+    h.RunTo(end - kMillisecond - 1);
+    EXPECT_EQ(h.client.view().stream, h.dials.at(dial).conn);
     h.RunTo(end);
-    ASSERT_EQ(h.closes.size(), dial + 1);
-    EXPECT_EQ(h.closes[dial].why, CloseReason::kUnreachable);
+    EXPECT_NE(h.client.view().stream, h.dials.at(dial).conn);
     h.AwaitDial();
   }
 }
@@ -84,6 +82,7 @@ TEST(ClientLocation, AFarMasterThatANearReplicaNamesHasTwoRoundTripsToAccept) {
   Harness h;
   h.Call(v1::OPEN_SESSION);
   h.AwaitDial();
+  h.Step(ConnDown{h.dials.front().conn, CloseReason::kUnreachable});
   const std::string master = h.dials.back().endpoint;
   h.Run(400 * kMillisecond);
   h.Accept();

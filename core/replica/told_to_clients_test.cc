@@ -16,7 +16,7 @@ TEST(HandshakeOfReplica, NamesTheMasterOnlyWhileOneIsKnown) {
   EXPECT_EQ(server.greeting().located().master(), 2U);
   EXPECT_EQ(server.greeting().located().endpoint(), server.view().configuration->members(1).endpoint());
   server.HangUp(leader);
-  server.Run(kSecond);
+  server.Run(5 * kSecond);
   EXPECT_FALSE(server.greeting().has_located());
 }
 

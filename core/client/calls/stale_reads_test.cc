@@ -53,7 +53,6 @@ TEST(StaleReads, NeverGoBack) {
   h.Accept();
   h.Deliver(Answer(h, 40));
   const CallId next = h.Call(Stale());
-  h.AwaitDial();
   h.Accept(2);
   EXPECT_EQ(h.Last<v1::Request>().applied_at_least(), 40u);
   h.Deliver(Answer(h, 39));  // from a server that does not keep to it

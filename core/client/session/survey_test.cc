@@ -113,7 +113,6 @@ TEST(Survey, ANewListIsLookedAtWithEachSession) {
   Up(h, AnyGreeting(h), "demo", kTwo);
   const CallId again = h.Call(v1::OPEN_SESSION);
   EXPECT_FALSE(h.Answered(again));
-  h.AwaitDial();
   Up(h, h.conn(), "demo", kTwo);
   while (!h.greetings.empty()) Up(h, AnyGreeting(h), "demo", kTwo);
   h.Deliver(h.Created());

@@ -89,6 +89,7 @@ class WiredCell {
   }
 
   const cell::Cell& cell() const { return *server_->view().cell; }
+  uint64_t entries() const { return server_->view().applied.value(); }
   bool serving() const { return server_->view().phase == replica::Phase::kServing; }
   const client::ClientView& view(int client) const { return clients_[static_cast<size_t>(client)]->client.view(); }
   Time now() const { return now_; }

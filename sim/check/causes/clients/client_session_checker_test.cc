@@ -34,6 +34,7 @@ class ClientSessionCheckerTest : public ScriptedSteps {
   // Adds a correct dial to the next step, and returns its handshake.
   v1::Hello& Dial(uint64_t conn) {
     v1::Hello& hello = out().Connect(ConnId(conn), "r1");
+    client_.stream = ConnId(conn);
     hello.set_connection_number(conn);
     hello.set_session(session_);
     return hello;

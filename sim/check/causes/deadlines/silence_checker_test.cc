@@ -24,8 +24,11 @@ class SilenceCheckerTest : public ScriptedSteps {
   // At time 0 the client dials the connection 1, and writes a file on it.
   void SendWrite() {
     out().Connect(ConnId(1), "r1").set_connection_number(1);
-    *out().Send<v1::Request>(ConnId(1)).mutable_command() = cell::Set(session_, 1, 1, "a");
+    client_.stream = ConnId(1);
     EXPECT_EQ(ClientSteps(0), "");
+    *out().Send<v1::Request>(ConnId(1)).mutable_command() = cell::Set(session_, 1, 1, "a");
+    const v1::Hello hello;
+    EXPECT_EQ(ClientSteps(0, ConnUp{ConnId(1), &hello}), "");
   }
 
   // At time 0 the proxy passes a lease from the master, on the connection 1, to `client`.
