@@ -209,7 +209,7 @@ int SaveCell(const Context& context, const std::string& path, bool force) {
   const CellStatus status = AskCell(EndpointsOf(context, now), std::min(context.timeout, kStatusPatience), context.tls);
   const net_real::ReplicaStatus* const source = ChooseSource(status, now);
   if (source == nullptr) {
-    return Report(context, {net_real::kExitUnavailable, "unreachable", "no up-to-date replica answered the request for its status",
+    return Report(context, {net_real::kExitUnavailable, "unreachable", "no up-to-date replica has reported its status",
                             "see 'bramah status', and run the command again"});
   }
   const auto other = force ? std::nullopt : OtherBackupAt(path, source->cell, source->reply.cell_id(), now.configuration());

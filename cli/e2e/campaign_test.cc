@@ -161,7 +161,7 @@ TEST_F(CampaignTest, AnOptionWithoutEffectIsRefusedByItsName) {
   const auto run = [&](const std::vector<std::string>& more) { return Run(With({"sim", "plan", plan}, more)); };
   EXPECT_THAT(run({"--set", "cache_handles=true"}).err, HasSubstr("knobs.cache_handles: has no effect"));
   EXPECT_THAT(run({"--set", "workload.0.hold=1s"}).err, HasSubstr("workload[0].hold: has no effect"));
-  EXPECT_THAT(run({"--set", "workload.1.at_path=true"}).err, HasSubstr("workload[1].at_path: applies only to"));
+  EXPECT_THAT(run({"--set", "workload.1.stale=true"}).err, HasSubstr("workload[1].stale: applies only to"));
   EXPECT_EQ(run({"--set", "workload.hold=1s"}).code, 0);
   EXPECT_THAT(Run({"sim", "compare", "--plan", plan, "--seeds", "0..1", "--vary", "replicas=1,3", "--log-y"}).err,
               HasSubstr("--log-y has no effect"));

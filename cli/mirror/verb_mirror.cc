@@ -114,8 +114,8 @@ class MirrorRun {
     const bool outage = absl::IsDeadlineExceeded(status) || absl::IsUnavailable(status) || absl::IsAborted(status) ||
                         failure.exit_code == net_real::kExitUnavailable;
     if (const uint64_t changes = args_.once ? mirror_->changes() : 0; changes > 0) {
-      failure.cause = absl::StrCat("cannot finish the copy at ", Escaped(args_.target), ": ", failure.cause, " (at least ", changes,
-                                   changes == 1 ? " node was" : " nodes were", " written or removed)");
+      failure.cause = absl::StrCat("cannot finish the copy at ", Escaped(args_.target), ": ", failure.cause, " (at least ",
+                                   changes, changes == 1 ? " node was" : " nodes were", " written or removed)");
     }
     const bool needs_person = failure.code == "foreign_target";
     if (args_.once || needs_person || (!outage && !started_ && !mirror_->has_claimed())) return End(failure);

@@ -348,6 +348,7 @@ def test_an_exception_at_any_line_of_a_blocks_end_releases_its_lock(session, top
             raise KeyboardInterrupt
         return raise_later
 
+    gc.collect()  # Otherwise a finalizer of an earlier test's garbage may run under the trace, and swallow the exception.
     tracebacks = []  # A program may keep them, and their frames refer to the lock.
     for moment in range(12):
         events = itertools.count()

@@ -184,7 +184,9 @@ void Calls::Settle(const Context& context, const Pending& pending, const v1::Out
       handles_.Opened(id, Position(outcome.instance()));
       owns_ = owns_ || (outcome.created() && outcome.owner() != 0);
       handle->check_digits = outcome.check_digits();
-      if (pending.command.mode() != v1::FREE && outcome.lock_generation() != 0) KeepLockOfOpen(context, pending, outcome, *handle);
+      if (pending.command.mode() != v1::FREE && outcome.lock_generation() != 0) {
+        KeepLockOfOpen(context, pending, outcome, *handle);
+      }
       break;
     case v1::DELETE:
       if (ok) Removed(*handle);

@@ -98,7 +98,8 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
   absl::Status WithProgress(const absl::Status& failure) const {
     Explanation said = Explain(failure);
     if (said.word == "not_empty") said.remedy = "stop whoever creates nodes in it, and remove the tree again";
-    if (removed_ > 0) absl::StrAppend(&said.cause, " (at least ", removed_, removed_ == 1 ? " node was" : " nodes were", " removed)");
+    const char* const nodes_were = removed_ == 1 ? " node was" : " nodes were";
+    if (removed_ > 0) absl::StrAppend(&said.cause, " (at least ", removed_, nodes_were, " removed)");
     return StatusWith(failure.code(), said.word, said.cause, said.remedy);
   }
 
