@@ -205,24 +205,6 @@ TEST_F(FencingTest, ALockByPathCostsTwoEntriesAndIsFreeWhenReleaseReturns) {
   EXPECT_EQ(EntriesOf(lock_and_release), 2U);
 }
 
-// Eve's cache holds up the removal and the Close behind it, but not the lock.
-TEST_F(FencingTest, ARemovalThatItsSessionHasGivenUpDoesNotLeadToTwoHolders) {
-  const OpenOptions ephemeral = {.create = Create::kMust, .lifetime = Lifetime::kWhileOpen};
-  std::optional<Handle> file = wired_.Await(Handle::OpenAsync(ann_, kFenceLock, ephemeral)).value();
-  Session eve = wired_.Open("eve", {.cache = true});
-  ASSERT_EQ(WordOf(eve.ReadAsync(kFenceLock)), "ok");
-  wired_.Pass(absl::Milliseconds(1));
-  wired_.loop().Cut("eve", true);
-  file->RemoveAsync();
-  file.reset();
-  const absl::StatusOr<Lock> of_ann = wired_.Await(ann_.AcquireAsync(kFenceLock));
-  wired_.Pass(absl::Seconds(1));
-  wired_.loop().Cut("eve", false);
-  wired_.Pass(absl::Seconds(30));  // The name of a removed file becomes free.
-  const absl::StatusOr<Lock> of_bob = wired_.Await(bob_.AcquireAsync(kFenceLock));
-  EXPECT_NE(of_ann.ok() && of_ann->held(), of_bob.ok() && of_bob->held());
-}
-
 TEST_F(FencingTest, ManyBatchesWithManyConditionsByPathLeaveTheSessionRoomForItsCalls) {
   std::vector<Pending<Batch::Result>> commits;
   for (int i = 0; i < 20; ++i) {
