@@ -41,4 +41,4 @@ read -r -a compare < <(sed -n 's/^    simulation compare//p' "$manual")
 "$correct" replay forgotten_promise.plan --trace correct.jsonl > /dev/null
 fails "$buggy" replay forgotten_promise.plan --trace buggy.jsonl > /dev/null
 fails "$correct" diff correct.jsonl buggy.jsonl > parted
-grep 'service message from=c[1-3] text=promise' parted
+grep 'service message from=c3 text=promise' parted
