@@ -2,7 +2,7 @@
 # Replaces a replica and restores a cell with the commands and configuration lines of docs/replicas.md.
 # usage: packaging/operations_test.sh PROGRAM
 #
-# A machine is a directory, and its address is a loopback port. A stand-in for systemctl runs the command line of the packaged unit.
+# A machine is a directory, and its address is a loopback port. A stand-in for systemctl runs the ExecStart of the packaged unit.
 # If the test runs as root, the replicas run as another user, so files with the wrong owner fail as they would under systemd.
 set -euo pipefail
 unset "${!BRAMAH_@}"
