@@ -68,6 +68,7 @@ struct FileOp {
   uint64_t offset = 0;
   uint64_t length = 0;
   bool from_disk = false;  // kRead: what the system remembers of it does not count, as far as it can be told so
+  bool unwritten = false;  // kZeroFill: the file system allocates the space, which reads as zeros, but need not write it
   Blob bytes = {};
 };
 

@@ -19,8 +19,8 @@ inline FileOp SyncFile(FileId file) { return {.kind = FileOp::kSyncData, .file =
 inline FileOp SyncDirectory() { return {.kind = FileOp::kSyncDir}; }
 inline FileOp UnlinkFile(FileId file) { return {.kind = FileOp::kUnlink, .file = file}; }
 inline FileOp RenameFile(FileId from, FileId to) { return {.kind = FileOp::kRename, .file = from, .to = to}; }
-inline FileOp ZeroFill(FileId file, uint64_t offset, uint64_t length) {
-  return {.kind = FileOp::kZeroFill, .file = file, .offset = offset, .length = length};
+inline FileOp ZeroFill(FileId file, uint64_t offset, uint64_t length, bool unwritten = false) {
+  return {.kind = FileOp::kZeroFill, .file = file, .offset = offset, .length = length, .unwritten = unwritten};
 }
 inline FileOp WriteFile(FileId file, uint64_t offset, Blob bytes) {
   return {.kind = FileOp::kWrite, .file = file, .offset = offset, .length = bytes.size(), .bytes = std::move(bytes)};
@@ -37,9 +37,9 @@ inline FileId SegmentFile(uint64_t seq) { return {FileKind::kSegment, seq}; }
 inline FileId SnapshotTemporary(LogIndex index) { return {FileKind::kSnapshotTmp, index.value()}; }
 
 // A segment that may be given its first record afterwards [ST-07].
-inline void AppendAllocateSegment(uint64_t seq, uint64_t bytes, std::vector<FileOp>* ops) {
+inline void AppendAllocateSegment(uint64_t seq, uint64_t bytes, std::vector<FileOp>* ops, bool unwritten = false) {
   ops->push_back(CreateFile(SegmentFile(seq)));
-  ops->push_back(ZeroFill(SegmentFile(seq), 0, bytes));
+  ops->push_back(ZeroFill(SegmentFile(seq), 0, bytes, unwritten));
   ops->push_back(SyncFile(SegmentFile(seq)));
   ops->push_back(SyncDirectory());
 }

@@ -17,6 +17,9 @@ constexpr Duration kSnapshotRetryAfter = kSecond;  // it may have written much b
 constexpr Duration kLogSyncEvery = kSecond;
 constexpr uint64_t kSegmentBytesMin = 4 * kBlockBytes;
 constexpr uint64_t kSegmentBytesMax = 1 << 30;
+// A sync of blocks that were written before changes no metadata, and is faster. For batches of this size, writing every block
+// twice costs more than that saves.
+constexpr uint64_t kLargeBatchBytes = 256 << 10;
 
 bool IsSync(const FileOp& op) { return op.kind == FileOp::kSyncData || op.kind == FileOp::kSyncDir; }
 
@@ -481,7 +484,7 @@ bool Storage::PrepareSpare(std::vector<FileOp>* ops) {
   if (spare_at_ != kNever || (spare_.has_value() && spare_->size >= wanted)) return false;
   if (!spare_.has_value()) {
     preparing_ = {next_segment_++, wanted};
-    AppendAllocateSegment(preparing_.seq, wanted, ops);
+    AppendAllocateSegment(preparing_.seq, wanted, ops, /*unwritten=*/wal_.mean_batch_bytes() >= kLargeBatchBytes);
   } else {
     preparing_ = {spare_->seq, wanted};
     ops->push_back(ZeroFill(SegmentFile(spare_->seq), spare_->size, wanted - spare_->size));

@@ -97,6 +97,23 @@ TEST_F(StorageTest, EntryLargerThanASegmentGetsALargerOne) {
   EXPECT_EQ(PayloadsOf(storage().TakeRecovered()), (Payloads{"small", large, large, "after"}));
 }
 
+TEST_F(StorageTest, SparesAreLeftUnwrittenOnlyWhileBatchesAreLarge) {
+  options_.segment_bytes = 1 << 20;
+  driver_.BootFully();
+  uint64_t last = 0;
+  const auto unwritten_after = [&](int batches, size_t bytes) {
+    for (int i = 0; i < batches; ++i) {
+      driver_.Append(++last, {MakeEntry(1, std::string(bytes, 'x'))});
+      driver_.RunAll();
+    }
+    const std::vector<FileOp>& ops = driver_.history();
+    return std::find_if(ops.rbegin(), ops.rend(), [](const FileOp& op) { return op.kind == FileOp::kZeroFill; })->unwritten;
+  };
+  EXPECT_FALSE(unwritten_after(40, 64 << 10));
+  EXPECT_TRUE(unwritten_after(8, 300 << 10));
+  EXPECT_FALSE(unwritten_after(40, 64 << 10));
+}
+
 TEST_F(StorageTest, ClaimWaitsForItsBatchOnly) {
   driver_.BootFully();
   driver_.RunAll();

@@ -86,6 +86,8 @@ void WalWriter::AppendBatch(std::vector<FileOp>* ops, bool sync) {
   const FileId file = SegmentFile(end_.place.seq);
   const uint64_t at = NextBlock(end_.place.offset);
   Blob batch = Blob::Make(BatchBytes(), [&](char* to) { StoreBatch(to, at); });
+  ++built_.batches;
+  built_.bytes += batch.size();
   ops->push_back(WriteFile(file, at, std::move(batch)));
   if (sync) ops->push_back(SyncFile(file));
 }
@@ -101,6 +103,8 @@ void WalWriter::AppendSegment(const Spare& spare, std::vector<FileOp>* ops) {
   salt_ = BatchSalt(owner_, spare.seq);
   if (!segments_.empty()) closed_bytes_ += segments_.back().size;
   segments_.push_back({spare.seq, spare.size, {}});
+  mean_batch_bytes_ = built_.bytes / std::max<uint64_t>(built_.batches, 1);
+  built_ = {};
   if (HasBatch()) AppendBatch(ops, true);
   ops->push_back(WriteFile(SegmentFile(spare.seq), 0, std::move(head)));
   ops->push_back(SyncFile(SegmentFile(spare.seq)));

@@ -90,6 +90,8 @@ class WalWriter {
   // The size of all segments but the current one, and that of the buffered entries.
   uint64_t closed_bytes() const { return closed_bytes_; }
   uint64_t buffered_bytes() const { return buffered_bytes_; }
+  // The mean size of a batch in the segment before the current one; 0 if this writer built none there.
+  uint64_t mean_batch_bytes() const { return mean_batch_bytes_; }
   // Of all batches that were built.
   EntryIndex& index() { return index_; }
   // Forgets and returns the segments wholly at or below `upto` that the durable log does not need.
@@ -112,6 +114,11 @@ class WalWriter {
   Owner owner_;
   std::vector<LiveSegment> segments_;
   uint64_t closed_bytes_ = 0;
+  struct {
+    uint64_t batches = 0;
+    uint64_t bytes = 0;
+  } built_;  // in the current segment
+  uint64_t mean_batch_bytes_ = 0;
   EntryIndex index_;
   uint32_t salt_ = 0;      // All batches of the current segment have this salt.
   LogPoint end_;           // of what was built so far, the batch in flight included

@@ -95,7 +95,7 @@ BatchResult FileRunner::Run(const Batch& batch) {
 int FileRunner::Execute(const FileOp& op, BatchResult& result) {
   switch (op.kind) {
     case FileOp::kCreate: return Create(op.file, op.length);
-    case FileOp::kZeroFill: return ZeroFill(op);
+    case FileOp::kZeroFill: return op.unwritten ? Allocate(op) : ZeroFill(op);
     case FileOp::kWrite: return Write(op.file, op.bytes.view(), op.offset);
     case FileOp::kSyncData: return Sync(op.file, result);
     case FileOp::kRename:
@@ -186,6 +186,12 @@ int FileRunner::ZeroFill(const FileOp& op) {
     done += size;
   }
   return 0;
+}
+
+int FileRunner::Allocate(const FileOp& op) {
+  int fd = -1;
+  if (const int error = Descriptor(op.file, &fd)) return error;
+  return posix_fallocate(fd, static_cast<off_t>(op.offset), static_cast<off_t>(op.length));
 }
 
 int FileRunner::Truncate(FileId file, uint64_t size) {

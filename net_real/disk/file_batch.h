@@ -75,6 +75,7 @@ class FileRunner {
   int Read(const FileOp& task, BatchResult& result);
   int Write(FileId file, std::string_view bytes, uint64_t offset);
   int ZeroFill(const FileOp& task);
+  int Allocate(const FileOp& task);
   int Truncate(FileId file, uint64_t size);
   int Create(FileId file, uint64_t likely_length);
   int Open(FileId file, int flags, int* fd);

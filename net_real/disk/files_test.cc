@@ -77,6 +77,21 @@ TEST_F(FilesTest, CarriesOutABatchInOrder) {
   EXPECT_FALSE(Exists(kSnapshotTmp));
 }
 
+TEST_F(FilesTest, UnwrittenZerosTakeTheirSpaceAndReadAsZeros) {
+  FileRunner runner(directory_.fd());
+  FileOp fill = Do(FileOp::kZeroFill, kSegment, 0, 1 << 20);
+  fill.unwritten = true;
+  const BatchResult result = runner.Run({Lane::kBulk,
+                                         1,
+                                         {Do(FileOp::kCreate, kSegment), fill, Do(FileOp::kWrite, kSegment, 0, 0, "abc"),
+                                          Do(FileOp::kSyncData, kSegment), Do(FileOp::kRead, kSegment, 0, 2 << 20)}});
+  ASSERT_TRUE(result.ok) << result.what;
+  EXPECT_TRUE(result.reads[0].view() == "abc" + std::string((1 << 20) - 3, '\0'));
+  struct stat info;
+  ASSERT_EQ(stat((path_ + "/" + FileName(kSegment)).c_str(), &info), 0);
+  EXPECT_GE(info.st_blocks * 512, 1 << 20);
+}
+
 TEST_F(FilesTest, ReadsFewerBytesAtTheEnd) {
   FileRunner runner(directory_.fd());
   const BatchResult result = runner.Run({Lane::kLog,
