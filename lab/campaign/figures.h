@@ -21,7 +21,7 @@ class Figures {
   static Figures Of(const sim::RunResult& run);
   // The order of seeds does not matter.
   void Add(uint64_t seed, const sim::RunResult& run);
-  // Adds the fields that docs/simulator.md lists to an object.
+  // Adds the fields that lab/campaign/format.md lists to an object.
   void AddTo(nlohmann::ordered_json& json) const;
 
  private:

@@ -13,7 +13,6 @@
 #include "sim/record/focus.h"
 #include "sim/record/record.h"
 #include "sim/record/recording_json.h"
-#include "ui/pages/page.h"
 
 namespace bramah::lab {
 namespace {
@@ -34,7 +33,7 @@ std::string RenderRecording(const sim::Recording& recording, const v1::Plan& pla
     const bool has_plan = plan_text.size() <= kPagePlanBytesMax && items > kPageItemsMax / 64;
     data["plan"] = has_plan ? plan_text : "";
     if (!has_plan) data["left_out"].push_back("The plan is too large for this page.");
-    std::string page = RenderPage(data);
+    std::string page = RenderSimPage(std::move(data));
     if (page.size() <= kPageBytesMax || items == 0) return page;
   }
 }

@@ -12,6 +12,7 @@
 #include "lab/commands/knobs.h"
 #include "lab/commands/options/checker_lists.h"
 #include "lab/commands/options/generator_options.h"
+#include "ui/pages/page.h"
 #include "ui/terminal/json_text.h"
 #include "ui/terminal/option_types.h"
 #include "ui/terminal/output_file.h"
@@ -177,6 +178,11 @@ std::string ReproLine(const SimArgs& args) {
 }
 
 std::string ReplayLine(const SimArgs& args, const std::string& file) { return ReplayLineWith(args, file, ""); }
+
+std::string RenderSimPage(nlohmann::ordered_json data) {
+  data["planted_bug"] = PlantedBug();
+  return RenderPage(data);
+}
 
 void PrintIndentedJson(const nlohmann::ordered_json& json) { std::printf("%s\n", JsonText(json, 2).c_str()); }
 

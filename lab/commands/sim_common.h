@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "bramah/internal/version/planted_bug.h"
 #include "nlohmann/json.hpp"
 #include "sim/plan/overrides.h"
 #include "sim/plan/plan.h"
@@ -39,7 +40,7 @@ struct SimArgs {
   std::vector<sim::Override> overrides;  // of --set, for any plan
   sim::RunOptions run;                  // how plans are run
   Duration hang_after = 60 * kSecond;   // of wall time in one step
-  std::string program = "bramah sim";   // in the lines that reproduce a run
+  std::string program = CommandOfProgram("bramah") + " sim";  // in the lines that reproduce a run
   std::string from_version;             // of the program that printed the command line; empty: unknown
   std::optional<PageCommands> page_commands;  // for a run that `program` cannot repeat, such as that of a property
 };
@@ -76,6 +77,9 @@ std::string SeedFlags(const SimArgs& args);
 std::string ReproLine(const SimArgs& args);
 // The same for a plan file, whatever it is called, that already has the values of --set.
 std::string ReplayLine(const SimArgs& args, const std::string& file);
+
+// Returns the page with `data`. It names the planted bug, if this program has one.
+std::string RenderSimPage(nlohmann::ordered_json data);
 
 void PrintIndentedJson(const nlohmann::ordered_json& json);
 // Replaces a file atomically, which may be a pipe or "-". The simulator's subcommands report every problem with a file as "io".

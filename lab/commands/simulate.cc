@@ -40,7 +40,7 @@ int Simulate(int argc, char** argv, const SimulatedService& service) {
   }
   FailIfServiceExits();
   lab::SimArgs defaults;
-  defaults.program = ui::Quoted(argc > 0 ? argv[0] : "simulation");
+  defaults.program = CommandOfProgram(ui::Quoted(argc > 0 ? argv[0] : "simulation"));
   lab::UseService(service, defaults.options, defaults.run);
   return lab::RunSimulatorCommand(argc, argv, defaults);
 }

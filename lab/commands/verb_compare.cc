@@ -30,7 +30,6 @@
 #include "lab/compare/comparison.h"
 #include "lab/compare/figure_options.h"
 #include "lab/compare/table.h"
-#include "ui/pages/page.h"
 #include "ui/terminal/interrupt.h"
 #include "ui/terminal/option_types.h"
 #include "ui/terminal/text.h"
@@ -232,7 +231,7 @@ std::optional<Failure> WriteComparison(const CompareArgs& args, const Comparison
   }
   if (auto failure = WritePlots(args.figures, report)) return failure;
   if (args.html.empty()) return std::nullopt;
-  return WriteSimFile(args.html, RenderPage(ComparisonPageData(args.figures, report)));
+  return WriteSimFile(args.html, RenderSimPage(ComparisonPageData(args.figures, report)));
 }
 
 int RunCompare(const Context& context, const CompareArgs& args) {

@@ -219,7 +219,7 @@ std::optional<Failure> RunHere(const Context& context, const ReplayArgs& args, R
   replay.result = sim::RunPlan(replay.plan, options);
   replay.wall = net_real::Now() - start;
   if (replay.result.verdict == sim::Verdict::kOk) sim::CheckRepeatable(replay.plan, options, replay.result);
-  for (const std::string& omission : history.Omissions()) Warn(context, omission, "see docs/debugging.md");
+  for (const std::string& omission : history.Omissions()) Warn(context, omission, "see sim/jepsen/format.md");
   if (!args.history.empty() && !failure.has_value()) failure = history_file.Write(history.Text());
   if (!args.history.empty() && !failure.has_value()) failure = history_file.Finish();
   return trace.has_value() && trace->Finish().has_value() ? trace->failure() : failure;

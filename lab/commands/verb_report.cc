@@ -14,7 +14,6 @@
 #include "lab/commands/verbs.h"
 #include "sim/record/recording_json.h"
 #include "sim/trace/event_text.h"
-#include "ui/pages/page.h"
 #include "ui/terminal/text.h"
 
 namespace bramah::lab {
@@ -61,6 +60,11 @@ std::optional<Failure> ReportCampaign(const SimReportArgs& args, nlohmann::order
 std::string RenderReport(nlohmann::ordered_json report, const char* page, const std::string& path) {
   constexpr size_t kListedMax = 200;
   report["page"] = page;
+  uint64_t failed = 0;
+  for (const nlohmann::ordered_json& group : report.value("groups", nlohmann::ordered_json::array())) {
+    failed += group["count"].get<uint64_t>();
+  }
+  report["failed_count"] = failed;
   report.erase("violations");
   for (const char* key : {"groups", "inconclusive", "slow", "without_effect", "missing"}) {
     if (!report.contains(key)) continue;
@@ -69,7 +73,7 @@ std::string RenderReport(nlohmann::ordered_json report, const char* page, const 
     if (list.size() > kListedMax) list.erase(list.begin() + kListedMax, list.end());
     report[key] = list;
   }
-  if (!report.contains("groups")) return RenderPage(report);
+  if (!report.contains("groups")) return RenderSimPage(report);
   // Drawn plans often take down a majority on purpose, so only a written plan makes a long outage a finding.
   const bool of_plan = report["options"].get<std::string>().starts_with("--plan");
   report["long_outage"] = of_plan ? sim::LongOutageText(report["longest_outage_ns"]) : "";
@@ -83,7 +87,7 @@ std::string RenderReport(nlohmann::ordered_json report, const char* page, const 
       if (!file.empty()) group[key] = std::filesystem::relative(file, folder, error).string();
     }
   }
-  return RenderPage(report);
+  return RenderSimPage(report);
 }
 
 int RunSimReport(const Context& context, const SimReportArgs& args) {

@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 
+#include "bramah/internal/version/planted_bug.h"
 #include "lab/commands/knobs.h"
 #include "lab/commands/plan_file.h"
 #include "lab/commands/verbs.h"
@@ -48,6 +49,9 @@ void AddSimulatorVerbs(CLI::App& sim, Context& context, const SimArgs& defaults)
   sim.callback([&sim, &context] {
     context.run = [&sim, &context, run = context.run] {
       WarnOfSettings(context, *sim.get_subcommands().front());
+      if (const std::string bug = PlantedBug(); !bug.empty()) {
+        Warn(context, "this program has the planted bug " + bug, "use bin/bramah to test Bramah itself");
+      }
       return run();
     };
   });

@@ -1,6 +1,6 @@
 // The result of `sim compare`. A variant is a campaign: a range of seeds that were run with one setting. A comparison takes the
 // seeds that all variants have, and computes figures such as outages, latencies and traffic for each variant, with their
-// differences from a base. docs/compare.md describes the result.
+// differences from a base. lab/compare/format.md describes the result.
 #ifndef BRAMAH_LAB_COMPARE_COMPARISON_H_
 #define BRAMAH_LAB_COMPARE_COMPARISON_H_
 

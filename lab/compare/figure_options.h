@@ -3,7 +3,7 @@
 //   AddFigureFlags(verb, options);                                   // while the command line is declared
 //   if (auto failure = CheckFigureOptions(options)) ...              // before any seed is run
 //   const nlohmann::ordered_json report = Comparison(variants, options).Json();
-//   RenderPage(ComparisonPageData(options, report));                 // for --html
+//   RenderSimPage(ComparisonPageData(options, report));              // for --html
 //   if (auto failure = WritePlots(options, report)) ...              // does nothing without --svg
 #ifndef BRAMAH_LAB_COMPARE_FIGURE_OPTIONS_H_
 #define BRAMAH_LAB_COMPARE_FIGURE_OPTIONS_H_

@@ -17,13 +17,12 @@ from hunt import Result, hunt, hunt_in_swarm, hunt_without_target, replay_plan
 from kills import Kill, check_kills, read_kills, write_kills
 from mutant import BRAMAH, Mutant, MutationError, due_at, load
 from overlay import overlay
-from scratch import Scratch
+from scratch import PROGRAMS, Scratch
 from simulator import Simulator
 
 MUTANTS = Path("testdata/mutants")
 KILLS = MUTANTS / "kills.tsv"
 OF_PAPERS = Path("papers/mutants")
-PROGRAMS = Path("bin/mutants")
 SHIPPED = Path("bin/bramah")
 GUARANTEES = "//examples/properties:guarantees_test"
 
@@ -108,7 +107,7 @@ def build_and_hunt(mutants: list[Mutant], sources: dict[str, str], arguments: ar
     programs = {mutant.program for mutant in mutants if mutant.plan or not tests[mutant]}
     if BRAMAH in programs and not SHIPPED.exists():
         raise MutationError(f"{SHIPPED} is missing; run 'make build'")
-    scratch = Scratch(sources)
+    scratch = Scratch(sources, mutants)
     scratch.build({f"//{program}" for program in programs} | {test.split()[0] for test in tests.values() if test})
     simulators = {program: install(scratch, program) for program in programs}
     if BRAMAH in simulators:
@@ -177,7 +176,7 @@ def main() -> int:
         print(f"ok: the patches apply together ({len(mutants)} in total)")
         return 0
     if arguments.papers:
-        return check_experiments(mutants, Scratch(sources), PROGRAMS / "measure")
+        return check_experiments(mutants, Scratch(sources, mutants), PROGRAMS / "measure")
     return build_and_hunt(mutants, sources, arguments)
 
 

@@ -11,15 +11,17 @@ import tempfile
 from collections.abc import Iterable
 from pathlib import Path
 
-from mutant import MutationError
+from mutant import Mutant, MutationError
 
+PROGRAMS = Path("bin/mutants")  # where the built programs go
+PLANTED_BUG = Path("bramah/internal/version/planted_bug.cc")
 TESTS_FAILED = 3  # Bazel's exit code if everything was built
 
 
 class Scratch:
     """Always at the same place, so that builds are incremental. One process uses it at a time."""
 
-    def __init__(self, overlay: dict[str, str]) -> None:
+    def __init__(self, overlay: dict[str, str], mutants: Iterable[Mutant]) -> None:
         self._tree = Path(tempfile.gettempdir(), "bramah-mutants", "tree")
         self._tree.mkdir(parents=True, exist_ok=True)
         self._lock = (self._tree.parent / "lock").open("w")
@@ -30,6 +32,8 @@ class Scratch:
             fcntl.flock(self._lock, fcntl.LOCK_EX)
         self._bazel = [*os.environ.get("BAZEL", "bazel").split(), "--max_idle_secs=600"]
         self.sources = self._fill(overlay)  # a hash of the tree
+        planted_bug = Path(__file__).with_name("planted_bug.cc.in").read_text().replace("@programs@", str(PROGRAMS))
+        (self._tree / PLANTED_BUG).write_text(planted_bug.replace("@ids@", " ".join(mutant.id for mutant in mutants)))
 
     def _fill(self, overlay: dict[str, str]) -> str:
         for old in self._tree.iterdir():

@@ -61,8 +61,15 @@ class Simulator:
         if not result["violations"]:
             return Run(result["suite_hash"], excuses=excuses, reached=reached)
         violation = result["violations"][0]
-        words = shlex.split(violation["repro"])
-        return Run(result["suite_hash"], violation["checker"], tuple(words[words.index("replay") + 1:]), excuses, reached)
+        return Run(result["suite_hash"], violation["checker"], self._arguments(mutant, violation["repro"])[1:], excuses, reached)
+
+    def _arguments(self, mutant: str, printed: str) -> tuple[str, ...]:
+        """Returns a printed command from its subcommand on. The command must start this program, with the same mutant."""
+        words = shlex.split(printed)
+        start = [f"BRAMAH_MUTANT={mutant}", *self._command]
+        if mutant and words[:len(start)] != start:
+            raise MutationError(f"the printed command does not begin with {shlex.join(start)}: {printed}")
+        return tuple(words[len(start if mutant else self._command):])
 
     def replay(self, mutant: str, repro: Sequence[str]) -> str:
         """Returns the checker of the first violation, SLOW or "". A crash counts as core.check, as it does in `run`."""
@@ -77,9 +84,10 @@ class Simulator:
     def explore(self, mutant: str, scenario: str) -> str:
         """Returns the checker of a counterexample within the scenario's default bounds, if its printed command repeats it."""
         found = self._json(mutant, ["explore", scenario])
-        if not found["violation"] or self._json(mutant, shlex.split(found["repro"])[2:])["violation"] != found["violation"]:
+        if not found["violation"]:
             return ""
-        return str(found["violation"]["checker"])
+        again = self._json(mutant, list(self._arguments(mutant, found["repro"])))
+        return str(found["violation"]["checker"]) if again["violation"] == found["violation"] else ""
 
     def suite_hash(self, seeds: int) -> str:
         return str(self._json("", ["run", "--seeds", f"0..{seeds}"])["suite_hash"])

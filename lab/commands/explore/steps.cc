@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "lab/commands/sim_common.h"
 #include "ui/terminal/text_table.h"
 
 namespace bramah::lab {
@@ -98,7 +99,7 @@ void DescribeSteps(const explore::Bounds& bounds, const std::vector<explore::Ste
   const std::optional<explore::Finding>& finding = execution.finding();
   report["violation"] = finding.has_value() ? Json{{"checker", finding->checker}, {"message", finding->message}} : Json();
   const std::string listed = steps.empty() ? "''" : absl::StrJoin(TextsOf(steps), ",");
-  report["repro"] = absl::StrCat("bramah sim explore ", explore::NameOf(bounds.scenario), " --disk ",
+  report["repro"] = absl::StrCat(SimArgs().program, " explore ", explore::NameOf(bounds.scenario), " --disk ",
                                  explore::NameOf(bounds.disk), SetFlagOf(bounds), " --steps ", listed);
 }
 

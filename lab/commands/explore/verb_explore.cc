@@ -20,7 +20,6 @@
 #include "lab/commands/sim_common.h"
 #include "net_real/base/clock.h"
 #include "sim/explore/search.h"
-#include "ui/pages/page.h"
 #include "ui/terminal/interrupt.h"
 #include "ui/terminal/output_file.h"
 
@@ -125,7 +124,7 @@ void DescribeSearch(const explore::Bounds& bounds, const ExploreArgs& args, Json
 
 std::optional<Failure> WriteExplorePage(OutputFile& file, Json report) {
   report["page"] = "explore";
-  if (auto failure = file.Write(RenderPage(report))) return failure;
+  if (auto failure = file.Write(RenderSimPage(report))) return failure;
   return file.Finish();
 }
 
@@ -202,6 +201,7 @@ void AddSimExploreVerb(CLI::App& sim, Context& context) {
   steps->type_name("STEP,...");
   for (CLI::Option* const option : of_search) steps->excludes(option);
   AddSetFlag(verb, args->overrides);
+  verb.get_option("--set")->description("Change a knob; the search models only pre_vote");
   verb.add_option("--html", args->html, "Write the result as an HTML report")->type_name("FILE");
   verb.callback([args, &context] { context.run = [args, &context] { return RunExplore(context, *args); }; });
 }

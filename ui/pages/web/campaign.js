@@ -77,7 +77,8 @@ function summary(data) {
   }
   if (data.verdict === "inconclusive") return `Inconclusive: ${countText(data.inconclusive_count)} of ${seeds} have no verdict`;
   if (data.verdict === "incomplete") return `Incomplete: seeds are missing; no violation in ${seeds} so far`;
-  return `${plural(data.groups_count, "kind")} of failure in ${seeds}${data.missing_count > 0 ? "; more seeds are missing" : ""}`;
+  const failed = `${countText(data.failed_count)} of ${seeds} failed, with ${plural(data.groups_count, "kind")} of failure`;
+  return data.missing_count > 0 ? `${failed}; more seeds are missing` : failed;
 }
 
 /** @param {CampaignData} data */
@@ -104,7 +105,6 @@ export function showCampaign(data) {
     headline(summary(data), data.verdict === "ok" && data.long_outage ? "warn" : levelOf(data.verdict)),
     el("p", `Seeds ${data.seeds.join(", ")}`, ...options, `: ${time} of simulated time.`),
     el("p.faint", `Bramah ${data.version}, suite hash ${data.suite_hash}.`),
-    figures(data),
     data.partly_judged > 0 ? el("p.warn", `only partly judged: ${plural(data.partly_judged, "seed")}`) : "",
     data.dropped_lines > 0 ? el("p.faint", `${plural(data.dropped_lines, "torn or damaged line")} ignored.`) : "",
     section("Failures", data.groups_count, ["seeds", "checker and cause", "shortest run", "saved"], groups),
@@ -112,6 +112,7 @@ export function showCampaign(data) {
     section("Inconclusive seeds", data.inconclusive_count, ["seed", "why", "to repeat it"], inconclusive),
     section("Parts without effect", data.without_effect_count, ["part of the plan", "to see why"], withoutEffect),
     section("Slow seeds", data.slow_count, ["seed", "what was slow", "to repeat it"], slow),
+    el("section", el("h2", "What was checked"), figures(data)),
     heatMap(data),
     coverage(data),
   );

@@ -116,6 +116,8 @@ interface CampaignData extends Figures {
   dropped_lines: number;
   groups: FailureGroup[];
   groups_count: number;
+  /** The seeds of all groups. */
+  failed_count: number;
   inconclusive: { seed_text: string; note: string; repro: string }[];
   inconclusive_count: number;
   without_effect: { part: string; repro: string }[];
@@ -230,4 +232,7 @@ interface CompareData {
   figure_plots: DrawnPlot[];
 }
 
-type PageData = CompareData | RunData | CampaignData | MutantsData | ExploreData | { page: "live" };
+type PageData = (CompareData | RunData | CampaignData | MutantsData | ExploreData | { page: "live" }) & {
+  /** The id of the mutant that was switched on in the program, if any. */
+  planted_bug?: string;
+};
