@@ -99,7 +99,8 @@ std::optional<Failure> MasterPoller::PollOneSession() try {
   return net_real::FailureOfSystem(error);
 }
 
-// Until the session has ended.
+// Until the session has ended, or a request gets no response. A new session finds a master at once, whereas this one may wait
+// for its own cell until its grace period ends.
 void MasterPoller::Poll(CellSession& session) {
   Time locks_due = 0;
   Time sessions_due = 0;
@@ -107,10 +108,10 @@ void MasterPoller::Poll(CellSession& session) {
     const Time now = net_real::Now();
     const bool is_watched = watched_at_ != 0 && now < watched_at_ + kWatchedFor;
     if (is_watched && now >= locks_due) {
-      if (!Read(session, v1::GET_LOCKS, locks_)) sessions_due = 0;  // so that they do not pass for current
+      if (!Read(session, v1::GET_LOCKS, locks_)) return;
       locks_due = net_real::Now() + kLocksEvery;
     } else if (is_watched && now >= sessions_due) {
-      Read(session, v1::GET_SESSIONS, sessions_);
+      if (!Read(session, v1::GET_SESSIONS, sessions_)) return;
       sessions_due = now + kSessionsEvery;
     } else {
       session.client().RunUntil([] { return false; }, now + kPollerNap);
@@ -125,11 +126,13 @@ bool MasterPoller::Read(CellSession& session, v1::CommandKind kind, LiveTable& t
   if (of_locks) request.set_path("/");
   const v1::Outcome page = session.client().Call(request, kMasterPatience);
   const std::lock_guard lock(mutex_);
+  if (page.code() == v1::TIMED_OUT || page.code() == v1::UNAVAILABLE) {
+    locks_.problem = sessions_.problem = "No master is responding, so this list is out of date.";
+    return false;
+  }
   if (page.code() != v1::OK) {
-    const bool unanswered = page.code() == v1::TIMED_OUT || page.code() == v1::UNAVAILABLE;
-    table.problem =
-        unanswered ? "No master is responding, so this list is out of date." : FailureOfOutcome(page, "/ls/local").cause;
-    return !unanswered;
+    table.problem = FailureOfOutcome(page, "/ls/local").cause;
+    return true;
   }
   table.rows = of_locks ? RowsOfLocks(page) : RowsOfSessions(page, session.client().view().session);
   table.read_at = net_real::Now();

@@ -26,7 +26,7 @@ class MasterPoller {
   void Run();
   std::optional<Failure> PollOneSession();
   void Poll(CellSession& session);
-  // Keeps the old rows, with the problem, if the request fails. False if no master responds.
+  // Keeps the old rows, with the problem, if the request fails. False if no master responds; both tables then say so.
   bool Read(CellSession& session, v1::CommandKind kind, LiveTable& table);
 
   Context context_;

@@ -68,6 +68,12 @@ class Dashboard {
   }
 
  private:
+  struct TreeSource {
+    std::vector<std::string> endpoints;
+    uint64_t cell_id = 0;
+    bool operator==(const TreeSource&) const = default;
+  };
+
   // All endpoints of the previous survey are asked at once, so that a silent replica delays the others by one timeout at most.
   // Returns why the cell refuses this user, if it does; a cell that is down is for the page to show.
   std::optional<Failure> Survey() {
@@ -106,15 +112,17 @@ class Dashboard {
     }
   }
 
-  // Stale reads stay with one replica, even if that is cut off. So they go to the master while there is one.
+  // Stale reads stay with one replica, even if that is cut off, and with one cell. So they go to the master while there is one,
+  // and start anew when another cell responds.
   void ChooseTreeSource(const CellStatus& status) {
     Options options = OptionsOf(context_, "local");
     for (const net_real::ReplicaStatus& replica : status.replicas) {
       if (replica.reachable && status.master != 0 && replica.reply.member() == status.master)
         options.endpoints = {replica.endpoint};
     }
-    if (stale_ != nullptr && stale_->ok() && options.endpoints == tree_source_) return;
-    tree_source_ = options.endpoints;
+    const TreeSource source = {options.endpoints, status.cell_id};
+    if (stale_ != nullptr && stale_->ok() && source == tree_source_) return;
+    tree_source_ = source;
     options.timeout = absl::Seconds(2);
     options.total_timeout = absl::InfiniteDuration();
     options.only_stale = true;
@@ -145,7 +153,7 @@ class Dashboard {
       absl::StrCat(absl::Hex(net_real::EntropySeed(), absl::kZeroPad16), absl::Hex(net_real::EntropySeed(), absl::kZeroPad16));
   MasterPoller master_;
   std::vector<std::string> known_;  // endpoints
-  std::vector<std::string> tree_source_;
+  TreeSource tree_source_;
   std::mutex mutex_;  // of the next two, which only the main thread changes
   std::shared_ptr<absl::StatusOr<Session>> stale_;
   CellHistory history_;

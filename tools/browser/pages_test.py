@@ -7,6 +7,7 @@ import re
 import shlex
 import shutil
 import signal
+import socket
 import subprocess
 import tempfile
 import unittest
@@ -25,6 +26,7 @@ FROZEN_CLOCK = PLANS / "frozen_clock.plan"
 # As a path, this is a file in a directory called "<".
 MARKUP = "</script><img>"
 GET = 'operation { kind: GET client: "c1" path: "/f" at: 2s }\n'
+GRACE_SECONDS = 45
 GUTTER = 190  # The width of the lanes' labels, in pixels.
 
 
@@ -56,8 +58,8 @@ class Pages(unittest.TestCase):
         self.wait(lambda: self.find("body[data-shown]"))
         self.assertEqual(self.find("img"), [])
 
-    def wait(self, condition):
-        WebDriverWait(self.browser, 120, 0.05).until(lambda _: condition())
+    def wait(self, condition, seconds=120):
+        WebDriverWait(self.browser, seconds, 0.05).until(lambda _: condition())
 
     def find(self, selector):
         return self.browser.find_elements(By.CSS_SELECTOR, selector)
@@ -201,6 +203,7 @@ class Pages(unittest.TestCase):
                "--vary", "quorum_reads=false,true", "--html", self.page, "--svg", self.folder)
         self.open()
         self.assertIn("quorum_reads=false against quorum_reads=true, by sync_max", self.text("h1"))
+        self.assertIn("too few seeds to test for differences", self.text("h1.warn"))
         self.assertRegex(self.text("h1 + p + p"), r"^Measured from .* to 4s of simulated time")
         plot = 'svg[aria-label="write latency, median (ms)"]'
         self.assertEqual(self.text(f"{plot} .legend"), "quorum_reads=falsequorum_reads=true")
@@ -209,6 +212,129 @@ class Pages(unittest.TestCase):
         self.assertAlmostEqual((second - first) / (third - first), 0.25, places=3)
         drawing = ElementTree.parse(self.folder / "write_median_ms.svg")
         self.assertEqual([circle.get("cx") for circle in drawing.findall(".//{*}circle")], places)
+
+    def test_the_heading_of_a_comparison_counts_only_the_knob_that_it_names(self):
+        plan = self.folder / "plan"
+        plan.write_text('duration: 4s replicas: 3 clients: 1 workload { kind: SET every: 200ms paths: 1 }')
+        for first, second in (("sync_max=2ms,20ms", "grace=45s,50s"), ("grace=45s,50s", "sync_max=2ms,20ms")):
+            bramah("sim", "compare", "--plan", plan, "--seeds", "0..10", "--vary", first, "--vary", second, "--html", self.page)
+            self.open()
+            rows = [[change.text for change in row.find_elements(By.CSS_SELECTOR, "div.faint")]
+                    for row in self.find("body > .scroll tbody tr")]
+            marked = sum(map(any, rows))
+            self.assertRegex(self.text("h1"), rf", by {first.split('=')[0]}: {marked} of [1-9]\d* figures clearly differ$")
+            self.assertEqual(marked > 0, second.startswith("sync_max"))
+
+    def run_printed_commands(self):
+        """Runs each command of the open page in a shell. Returns the commands with their JSON output."""
+        commands = [command.get_attribute("textContent") for command in self.find("code.command")]
+        self.assertTrue(commands)
+        environment = {**os.environ, "PATH": f"{ROOT / 'bin'}:{os.environ['PATH']}"}
+        runs = [subprocess.run(f"{command} -o json", shell=True, cwd=self.folder, env=environment, capture_output=True, text=True)
+                for command in commands]
+        self.assertEqual([run.stderr for run in runs if run.returncode > 2], [])
+        return [(shlex.split(command), json.loads(run.stdout)) for command, run in zip(commands, runs)]
+
+    def test_each_command_on_the_page_of_a_run_repeats_that_run(self):
+        shutil.copy(FROZEN_CLOCK, self.folder / "it's $HOME.plan")
+        shutil.copy(FROZEN_CLOCK, self.folder / "7")
+        for subject in ([7], [7, "--replicas", 3, "--duration", "3s", "--set", "pre_vote=false", "--ignore", "raft.*"],
+                        [9, "--profile", "each", "--reads", "quorum"], ["it's $HOME.plan", "--judge-beliefs"],
+                        [3, "--plan", "it's $HOME.plan", "--set", "sync_max=7ms"], ["./7"]):
+            with self.subTest(subject):
+                verdict = json.loads(bramah("sim", "replay", *subject, "--html", self.page, "-o", "json", cwd=self.folder).stdout)
+                self.open(self.page.as_uri() + "#cursor=900000")
+                self.assertIn(f"trace hash {verdict['trace_hash']}", self.text("body"))
+                for words, said in self.run_printed_commands():
+                    if "--state" in words:
+                        self.assertIn(f"at {said['at_ns'] // 1000 / 1e6}s", self.text("#step"))
+                    else:
+                        self.assertEqual((said["trace_hash"], said["verdict"]), (verdict["trace_hash"], verdict["verdict"]))
+
+    def test_each_command_on_the_page_of_a_campaign_or_a_comparison_repeats_its_seed(self):
+        shutil.copy(FROZEN_CLOCK, self.folder / "a b.plan")
+        (self.folder / "idle.plan").write_text('duration: 2s replicas: 3 clients: 1 fault { kind: TRANSFER process: "r1" at: 1ms }')
+        failing = ["--plan", "a b.plan", "--judge-beliefs"]
+        for out, verb, options in (("shard 0", "run", [*failing, "--set", "sync_max=7ms", "--shard", "0/2"]),
+                                   ("idle", "run", ["--plan", "idle.plan"]),
+                                   ("varied", "compare", [*failing, "--vary", "sync_max=2ms,7ms", "--html", self.page])):
+            with self.subTest(out):
+                bramah("sim", verb, "--seeds", "0..4", *options, "--out", out, cwd=self.folder)
+                if verb == "run":
+                    bramah("sim", "report", out, "--html", self.page, cwd=self.folder)
+                self.open()
+                results = [json.loads(line) for file in (self.folder / out).rglob("*.jsonl")
+                           for line in file.read_text().splitlines()[1:]]
+                recorded = {(str(result["seed"]), result["hash"]) for result in results}
+                replays = [(words[3], said["trace_hash"]) for words, said in self.run_printed_commands() if words[2] == "replay"]
+                self.assertEqual(len(set(replays)), 2 if verb == "compare" else 1)
+                self.assertLessEqual(set(replays), recorded)
+        self.assertEqual(json.loads(bramah("sim", "report", self.folder / "shard 0", "-o", "json").stdout)["missing"], [])
+
+    def test_the_command_on_the_page_of_a_search_repeats_its_counterexample(self):
+        found = json.loads(bramah("sim", "explore", "--disk", "lying", "--html", self.page, "-o", "json").stdout)
+        self.open()
+        [(_, again)] = self.run_printed_commands()
+        self.assertEqual((again["steps"], again["violation"]), (found["steps"], found["violation"]))
+
+    def test_a_campaign_shows_its_failures_first(self):
+        bramah("sim", "run", "--plan", FROZEN_CLOCK, "--judge-beliefs", "--seeds", "0..3", "--out", self.folder / "out")
+        bramah("sim", "report", self.folder / "out", "--html", self.page)
+        self.open()
+        self.assertEqual(self.text("h1.bad"), "3 of 3 seeds failed, with 1 kind of failure")
+        self.assertEqual([heading.text for heading in self.find("h2")[:2]], ["Failures", "What was checked"])
+        self.assertLess(self.find("code.command")[0].rect["y"], self.find("p.warn")[0].rect["y"])
+
+    def test_a_click_on_the_middle_of_an_arrow_chooses_the_step_that_received_it(self):
+        plan = self.folder / "plan"
+        plan.write_text("duration: 2s replicas: 3 clients: 1 network { delay_min: 10ms delay_max: 10ms }")
+        bramah("sim", "replay", plan, "--around", "1500ms", "--html", self.page)
+        self.open()
+        self.wait(lambda: self.press(Keys.ARROW_RIGHT) or "Input: deliver AppendRequest" in self.text("#step"))
+        received = self.text("#step")
+        arrival = round(float(re.search(r" at ([\d.]+)s", received)[1]) * 1e6)
+        self.open(self.page.as_uri() + f"#from={arrival - 15000}&to={arrival + 5000}&cursor={arrival - 15000}")
+        canvas = self.find("canvas")[0]
+        middle = canvas.rect["x"] + (GUTTER + canvas.rect["width"]) / 2
+        chosen = set()
+        for y in range(0, int(canvas.rect["height"]), 3):
+            self.browser.execute_script("arguments[0].dispatchEvent(new MouseEvent('click', arguments[1]))", canvas,
+                                        {"clientX": middle, "clientY": canvas.rect["y"] + y})
+            chosen.add(self.text("#step"))
+        self.assertIn(received, chosen)
+
+    def test_the_labels_of_the_time_axis_never_overlap(self):
+        self.open_two_believers()
+        self.addCleanup(self.browser.set_window_size, 1366, 900)
+        for width in (600, 920, 1366):
+            self.browser.set_window_size(width, 900)
+            for key in "r" + 8 * "+":
+                self.press(key)
+                labels = self.browser.execute_script(
+                    "return [...document.querySelectorAll('.lanes .tick text')].map((text) => text.getBoundingClientRect())")
+                self.assertTrue(labels)
+                self.assertTrue(all(a["right"] < b["left"] for a, b in zip(labels, labels[1:])), (width, labels))
+
+    def test_the_keyboard_keeps_its_focus_when_the_page_is_redrawn(self):
+        self.open_two_believers()
+        link = self.find("#story button")[1]
+        time = link.text
+        link.send_keys(Keys.ENTER)
+        self.assertEqual(self.browser.switch_to.active_element.text, time)
+        choice = self.find("select[name=process]")[0]
+        Select(choice).select_by_value("c2")
+        before = self.text("#step")
+        choice.send_keys(Keys.ARROW_RIGHT)
+        self.assertNotEqual(self.text("#step"), before)
+        self.assertEqual(choice.get_attribute("value"), "c2")
+
+    def test_a_run_lists_its_masters(self):
+        self.open_plan("cut_off_master")
+        rows = [[cell.text for cell in row.find_elements(By.TAG_NAME, "td")] for row in self.find("#masters tbody tr")]
+        terms = [int(re.fullmatch(r"r\d is master, term (\d+)", row[2])[1]) for row in rows]
+        self.assertGreaterEqual(len(terms), 4)
+        self.assertEqual(terms, sorted(set(terms)))
+        self.assertEqual(rows[-1][1], "the end")
 
     def test_the_step_at_the_cursor_has_the_command_that_shows_its_state(self):
         bramah("sim", "replay", 7, "--html", self.page)
@@ -237,7 +363,7 @@ class Pages(unittest.TestCase):
         bramah("sim", "run", "--plan", plan, "--judge-beliefs", "--seeds", "0..4", "--shard", "0/2", "--out", out)
         bramah("sim", "report", out, "--html", self.page)
         self.open()
-        self.assertIn("1 kind of failure in 2 seeds; more seeds are missing", self.text("h1"))
+        self.assertIn("2 of 2 seeds failed, with 1 kind of failure; more seeds are missing", self.text("h1"))
         self.assertIn(MARKUP, self.text("body > section"))
         self.open(self.browser.find_element(By.LINK_TEXT, "page").get_attribute("href"))
         self.assertIn(MARKUP, self.text("header"))
@@ -254,17 +380,55 @@ class Pages(unittest.TestCase):
         self.assertEqual(self.text(".matrix tbody"), "A3")
         self.assertEqual(self.text("p.warn"), "Not run: C")
 
-    def test_the_live_page_follows_a_cell(self):
-        cell = self.enterContext(subprocess.Popen([BRAMAH, "cell", "up", "-n", "3", "--dashboard", "-o", "json"],
-                                                  stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True))
+    def open_live_page(self, name):
+        """Starts a cell in which the lock of that name is held. Returns the option that names its endpoints."""
+        up = [BRAMAH, "cell", "up", "-n", "3", "--dashboard", "--dir", self.folder / "cell", "-o", "json"]
+        cell = self.enterContext(subprocess.Popen(up, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True))
         self.addCleanup(cell.terminate)
         self.addCleanup(self.browser.get, "about:blank")
         endpoints = ["--endpoints", ",".join(json.loads(cell.stdout.readline())["endpoints"])]
-        elect = [BRAMAH, "elect", f"/ls/local/{MARKUP}", "--parents", "--value", "1", *endpoints]
-        holder = self.enterContext(subprocess.Popen(elect, stdout=subprocess.DEVNULL))
+        elect = [BRAMAH, "elect", f"/ls/local/{name}", "--parents", "--value", "1", *endpoints]
+        holder = self.enterContext(subprocess.Popen(elect, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
         self.addCleanup(holder.kill)
         self.open(json.loads(cell.stdout.readline())["dashboard"])
-        self.wait(lambda: MARKUP in self.text("#locks") and "1 more replica may fail" in self.text("h1"))
+        self.wait(lambda: name in self.text("#locks") and "1 more replica may fail" in self.text("h1"))
+        return endpoints
+
+    def test_the_live_page_keeps_a_selection_and_wraps_a_long_name(self):
+        self.open_live_page(250 * "n")
+        self.assertEqual(*self.browser.execute_script(
+            "const panel = document.querySelector('#locks .scroll'); return [panel.scrollWidth, panel.clientWidth]"))
+        for selector in ("h1", "#locks td:nth-child(5)"):
+            self.browser.execute_script("getSelection().selectAllChildren(document.querySelector(arguments[0]))", selector)
+            age = self.text("#locks td:nth-child(3)")
+            self.wait(lambda: self.text("#locks td:nth-child(3)") != age)
+            self.assertEqual(self.browser.execute_script("return getSelection().toString()"), self.text(selector))
+
+    def test_the_live_page_reads_a_new_cell_without_waiting_for_the_grace_period_of_the_old_one(self):
+        with socket.create_server(("127.0.0.1", 0)) as reserved:
+            endpoint = f"127.0.0.1:{reserved.getsockname()[1]}"
+
+        def start(*args):
+            process = self.enterContext(subprocess.Popen([BRAMAH, *args], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL))
+            self.addCleanup(process.kill)
+            return process
+
+        def start_cell(name):
+            server = start("server", "--cell", "demo", "--id", "1", "--members", f"1={endpoint}", "--dir", self.folder / name)
+            self.assertEqual(bramah("put", f"/ls/local/{name}", "1", "--endpoints", endpoint, "--timeout", "60s").returncode, 0)
+            return server
+
+        old = start_cell("former")
+        self.open(json.loads(start("dashboard", "--endpoints", endpoint, "-o", "json").stdout.readline())["dashboard"])
+        self.addCleanup(self.browser.get, "about:blank")
+        self.wait(lambda: "None." in self.text("#locks") and "former" in self.text("#tree"))
+        old.kill()
+        self.wait(lambda: self.find("#locks .warn") and self.find("#sessions .warn"))
+        start_cell("latter")
+        self.wait(lambda: not self.find("#locks .warn, #sessions .warn") and "latter" in self.text("#tree"), GRACE_SECONDS - 10)
+
+    def test_the_live_page_follows_a_cell(self):
+        endpoints = self.open_live_page(MARKUP)
         self.wait(lambda: self.find("#tree summary"))
         self.find("#tree summary")[0].click()
         self.wait(lambda: "script><img>" in self.text("#tree"))

@@ -61,15 +61,26 @@ function tableOfVariants(data, figures) {
 }
 
 /**
+ * Returns how a cell of the grid differs from the first row in its column; null if there is no such difference.
+ * @param {CompareData["grid"]} grid @param {ComparedFigure} figure @param {number} row @param {number} column
+ * @returns {Difference | null}
+ */
+function differenceInColumn({ rows }, figure, row, column) {
+  const variant = rows[row].variants[column];
+  return row > 0 && variant !== null && rows[0].variants[column] !== null ? figure.differences[variant - 1] : null;
+}
+
+/**
  * Returns the table for two dimensions. Each figure has a row for each value of the second dimension.
  * @param {CompareData["grid"]} grid @param {ComparedFigure[]} figures @returns {HTMLElement}
  */
-function tableOfGrid({ name, columns, rows }, figures) {
+function tableOfGrid(grid, figures) {
+  const { name, columns, rows } = grid;
   /** @type {(figure: ComparedFigure, row: number, column: number) => HTMLElement | string} */
   const cell = (figure, row, column) => {
     const variant = rows[row].variants[column];
     if (variant === null) return "";
-    const difference = row > 0 && rows[0].variants[column] !== null ? figure.differences[variant - 1] : null;
+    const difference = differenceInColumn(grid, figure, row, column);
     const change = difference && difference.clear ? withInterval(difference) : "";
     return el("div", rounded(figure.values[variant]), el("div.faint", change));
   };
@@ -96,15 +107,26 @@ function subject({ variants, grid }) {
 }
 
 /**
+ * Returns the differences of a figure that belong to the subject, and that have an interval.
+ * @param {CompareData["grid"]} grid @param {ComparedFigure} figure @returns {Difference[]}
+ */
+function testedDifferences(grid, figure) {
+  const inColumns = grid.rows.flatMap((_, row) => grid.columns.map((__, column) => differenceInColumn(grid, figure, row, column)));
+  return (grid.rows.length > 1 ? inColumns : figure.differences).flatMap((each) => (each && each.low !== null ? [each] : []));
+}
+
+/**
  * Returns the headline, which says that there are violations, or else how many of the main figures clearly differ.
  * @param {CompareData} data @returns {HTMLElement}
  */
 function verdict(data) {
   const names = subject(data);
   if (data.violations.length > 0) return headline(`${names}: violations`, "bad");
-  const main = data.figures.filter((figure) => !figure.of_kind && figure.differences.some(Boolean));
-  const clear = main.filter((figure) => figure.differences.some((difference) => difference && difference.clear));
-  return headline(`${names}: ${clear.length} of ${plural(main.length, "figure")} clearly differ`, "plain");
+  const main = data.figures.filter((figure) => !figure.of_kind);
+  const tested = main.map((figure) => testedDifferences(data.grid, figure)).filter((differences) => differences.length > 0);
+  if (tested.length === 0) return headline(`${names}: too few seeds to test for differences`, "warn");
+  const clear = tested.filter((differences) => differences.some((difference) => difference.clear));
+  return headline(`${names}: ${clear.length} of ${plural(tested.length, "figure")} clearly differ`, "plain");
 }
 
 /** @param {CompareData} data @returns {HTMLElement | string} */

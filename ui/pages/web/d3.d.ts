@@ -36,6 +36,7 @@ declare module "d3-axis" {
   export interface Axis {
     (selection: Selection): void;
     ticks(count: number, format?: string): Axis;
+    tickValues(values: number[]): Axis;
     tickFormat(format: (value: number) => string): Axis;
   }
   export function axisTop(scale: Scale): Axis;

@@ -34,9 +34,44 @@ export function button(label, action, selector = "button") {
  */
 export function table(columns, rows) {
   /** @type {(content: Content) => Content} */
-  const cell = (content) => (content instanceof HTMLTableCellElement ? content : el("td", content));
+  const cell = (content) => {
+    if (content instanceof HTMLTableCellElement) return content;
+    // A long name is wrapped, or it would push the other columns out of view.
+    return el(typeof content === "string" && /\S{32}/.test(content) ? "td.long" : "td", content);
+  };
   const head = el("tr", ...columns.map((column) => el("th", column)));
   return el("table", el("thead", head), el("tbody", ...rows.map((row) => el("tr", ...row.map(cell)))));
+}
+
+/**
+ * Gives `parent` these children, but keeps the nodes that have not changed, and with them the reader's selection.
+ * @param {Element} parent
+ * @param {...Content} contents without event listeners
+ */
+export function update(parent, ...contents) {
+  const wanted = [...el("div", ...contents).childNodes];
+  while (parent.childNodes.length > wanted.length) parent.childNodes[wanted.length].remove();
+  wanted.forEach((node, i) => {
+    const old = parent.childNodes[i];
+    if (!old) parent.append(node);
+    else if (!old.cloneNode().isEqualNode(node.cloneNode())) old.replaceWith(node);
+    else if (old instanceof Element) update(old, ...node.childNodes);
+  });
+}
+
+/**
+ * Replaces the children of `panel`. If one of its buttons had the keyboard's focus, the button of the same label gets it, or
+ * else the panel.
+ * @param {HTMLElement} panel
+ * @param {...Content} contents
+ */
+export function refill(panel, ...contents) {
+  const focused = panel.contains(document.activeElement) ? document.activeElement : null;
+  panel.replaceChildren(...contents);
+  if (!focused) return;
+  panel.tabIndex = -1;
+  const same = [...panel.querySelectorAll("button")].find((candidate) => candidate.textContent === focused.textContent);
+  (same || panel).focus({ preventScroll: true });
 }
 
 /**

@@ -12,6 +12,8 @@ const AXIS_HEIGHT = 24;
 const MARKED_AXIS_HEIGHT = 60;
 /** Browsers refuse canvases that are much higher. */
 const ROWS_MAX = 400;
+/** The pixels that a character of the axis takes at most. */
+const CHARACTER_WIDTH = 7;
 
 /** @typedef {import("./layout.js").Row} Row */
 
@@ -24,6 +26,9 @@ const ROWS_MAX = 400;
  * @property {number[]} numbered times that get the numbers 1, 2, ... above the axis
  * @property {(painter: Painter, rows: Row[]) => void} overlay
  */
+
+/** @type {(time: number) => string} */
+const tickText = (time) => timeText(Math.round(time), 6);
 
 export class LaneChart {
   /** @param {string} description for screen readers */
@@ -42,7 +47,8 @@ export class LaneChart {
 
   /**
    * @param {(from: number, to: number) => void} onZoom
-   * @param {(time: number, group: string) => void} onSeek `group` is empty unless a heading was clicked
+   * @param {(time: number, group: string, point: number[]) => void} onSeek `group` is empty unless a heading was clicked, and
+   *   `point` has the pixels of the click
    */
   listen(onZoom, onSeek) {
     const canvas = select(this.canvas);
@@ -67,7 +73,8 @@ export class LaneChart {
     canvas.call(gesture).on("dblclick.zoom", null);
     this.canvas.addEventListener("click", (click) => {
       const row = this.rows[Math.floor(click.offsetY / ROW)];
-      if (click.offsetX >= GUTTER) onSeek(this.x.invert(click.offsetX), row && row.heading ? row.label : "");
+      const group = row && row.heading ? row.label : "";
+      if (click.offsetX >= GUTTER) onSeek(this.x.invert(click.offsetX), group, [click.offsetX, click.offsetY]);
     });
   }
 
@@ -99,12 +106,20 @@ export class LaneChart {
     this.drawAxis(picture.numbered, width);
   }
 
+  /** @param {number} width @returns {number[]} round times, as many as have room for their labels */
+  ticks(width) {
+    const all = this.x.ticks(8);
+    const room = CHARACTER_WIDTH * Math.max(...all.map((time) => tickText(time).length));
+    const every = all.length < 2 ? 1 : Math.ceil(room / (this.x(all[1]) - this.x(all[0])));
+    return all.filter((time, i) => i % every === 0 && this.x(time) + room / 2 <= width);
+  }
+
   /** @param {number[]} numbered @param {number} width */
   drawAxis(numbered, width) {
     const height = numbered.length > 0 ? MARKED_AXIS_HEIGHT : AXIS_HEIGHT;
     this.axis.attr("width", width).attr("height", height).selectAll("*").remove();
     const stems = this.axis.append("g").attr("stroke", "currentColor").attr("opacity", 0.4);
-    const axis = axisTop(this.x).ticks(8).tickFormat((time) => timeText(Math.round(time), 6));
+    const axis = axisTop(this.x).tickValues(this.ticks(width)).tickFormat(tickText);
     this.axis.append("g").attr("transform", `translate(0,${height - 1})`).call(axis);
     for (const marker of placeMarkers(numbered.map((time) => this.x(time)), GUTTER, width)) {
       const [left, right] = edgesOf(marker);

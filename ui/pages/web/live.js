@@ -1,5 +1,5 @@
 // The live page of a cell. It polls the dashboard that served it, and only reads.
-import { el, headline, table } from "./dom.js";
+import { el, headline, table, update } from "./dom.js";
 import { LaneChart } from "./lanes.js";
 import { timeText } from "./numbers.js";
 
@@ -16,7 +16,7 @@ async function get(path) {
   return response.json();
 }
 
-/** Redraws only what has changed, so that text can be selected. */
+/** A table with its age. */
 class Panel {
   /** @param {string} id @param {string} title */
   constructor(id, title) {
@@ -24,25 +24,21 @@ class Panel {
     this.body = el("div.scroll");
     this.element = el("section", el("h2", `${title} `, this.age), this.body);
     this.element.id = id;
-    this.shown = "";
     this.readAt = NaN;
     // The age goes on growing when nothing new arrives.
     setInterval(() => this.showAge(), POLL_MS);
   }
 
   showAge() {
-    this.age.textContent = Number.isNaN(this.readAt) ? "" : `${timeText((Date.now() - this.readAt) * 1000, 1)} old`;
+    update(this.age, Number.isNaN(this.readAt) ? "" : `${timeText((Date.now() - this.readAt) * 1000, 1)} old`);
   }
 
   /** @param {LiveTable} data */
   show({ columns, rows, age, problem }) {
     this.readAt = age < 0 ? NaN : Date.now() - age / 1000;
     this.showAge();
-    const text = JSON.stringify([rows, problem, age < 0]);
-    if (text === this.shown) return;
-    this.shown = text;
     const none = problem ? "" : el("p.faint", age < 0 ? "Not read yet." : "None.");
-    this.body.replaceChildren(problem ? el("p.warn", problem) : "", rows.length > 0 ? table(columns, rows) : none);
+    update(this.body, problem ? el("p.warn", problem) : "", rows.length > 0 ? table(columns, rows) : none);
   }
 }
 
@@ -117,7 +113,7 @@ export function showLive() {
   );
   /** @param {LiveData} data */
   const show = (data) => {
-    header.replaceChildren(headline(data.headline, data.level), ...data.problems.map((problem) => el("p.warn", problem)));
+    update(header, headline(data.headline, data.level), ...data.problems.map((problem) => el("p.warn", problem)));
     replicas.show(data.replicas);
     locks.show(data.locks);
     sessions.show(data.sessions);
@@ -127,7 +123,7 @@ export function showLive() {
     const from = Math.min(-30e6, ...data.lanes.flatMap((lane) => lane.spans.slice(0, 1).map(([begin]) => begin)));
     chart.draw({ lanes: data.lanes, from, to: 0, cursor: 0, numbered: [], overlay: () => {} });
   };
-  const showLost = () => header.replaceChildren(headline("The dashboard does not respond; what follows is out of date", "bad"));
+  const showLost = () => update(header, headline("The dashboard does not respond; what follows is out of date", "bad"));
   repeat(() => get("data").then(show, showLost), POLL_MS);
   repeat(() => root.refresh(), TREE_POLL_MS);
 }

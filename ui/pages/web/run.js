@@ -1,5 +1,5 @@
 // The page of a run.
-import { button, download, el, figures, headline, table } from "./dom.js";
+import { button, download, el, figures, headline, refill, table } from "./dom.js";
 import { LaneChart } from "./lanes.js";
 import { covers, leaseText, regionOfGroup, withRegion } from "./layout.js";
 import { describeLogs } from "./logs.js";
@@ -76,7 +76,7 @@ class RunPage {
   mount() {
     const { data, panels } = this;
     const buttons = this.actions.map(([label, key, action]) => button(`${label} (${key})`, action));
-    const help = "Click to move the cursor, drag to pan, Ctrl+wheel to zoom. \u2190 \u2192: steps; with Shift: timeline.";
+    const help = "Click a time or a message, drag to pan, Ctrl+wheel to zoom. \u2190 \u2192: steps; with Shift: timeline.";
     const picture = el("div", el("div.controls", this.choices.process, this.choices.path, ...buttons), this.chart.element);
     picture.append(el("p.faint", help));
     const reasons = el("ol.reasons", ...data.reasons.map(([at, text]) => el("li", this.timeLink(at), " ", emphasised(text))));
@@ -88,18 +88,34 @@ class RunPage {
       el("div.columns", picture, el("aside", ...(explained ? explanation : story))),
       el("div.halves", titled("Step at the cursor", panels.step), titled("Logs at the cursor", panels.logs)),
       el("div.halves", titled("Lanes at the cursor", panels.state), el("div", ...(explained ? story : []))),
+      titled("Masters", this.masters()),
       titled("What was checked", figures(data)),
       el("p.faint", [`Bramah ${data.version}, trace hash ${data.trace_hash}.`, this.detailNote(), ...data.left_out].join(" ")),
     );
     this.chart.listen(
       (from, to) => this.show({ ...this.view, from, to }),
-      (time, group) => this.click(time, group),
+      (time, group, point) => this.click(time, group, point),
     );
     window.addEventListener("keydown", (key) => this.press(key));
     window.addEventListener("hashchange", () => this.show(readView(data)));
     window.addEventListener("resize", () => this.draw());
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.draw());
     this.draw();
+  }
+
+  /** @returns {HTMLElement} a table of the periods in which a replica served as master */
+  masters() {
+    const periods = this.data.lanes
+      .flatMap((lane) => lane.spans.filter((span) => span[2] === "master").map((span) => ({ lane, span })))
+      .sort((a, b) => a.span[0] - b.span[0]);
+    const rows = periods.map(({ lane, span: [from, to, , text] }) => [
+      this.timeLink(from),
+      to < 0 || to >= this.data.end ? "the end" : this.timeLink(to),
+      `${withRegion(lane.process, lane.region)} is ${text}`,
+    ]);
+    const list = el("div", rows.length > 0 ? table(["from", "until", ""], rows) : el("p.faint", "No replica served as master."));
+    list.id = "masters";
+    return list;
   }
 
   detailNote() {
@@ -131,27 +147,30 @@ class RunPage {
   }
 
   /**
-   * On the heading of a process, chooses its nearest step.
+   * On the heading of a process, chooses its nearest step; on the arrow of a message, the step of that message.
    * @param {number} time
    * @param {string} group
+   * @param {number[]} point
    */
-  click(time, group) {
+  click(time, group, point) {
     const slack = (this.view.to - this.view.from) / 200;
     const step = this.data.processes.includes(group) ? this.steps.at(time + slack, group) : -1;
-    if (step >= 0 && this.steps.timeOf(step) >= time - slack) this.goTo(step);
+    const chosen = step >= 0 && this.steps.timeOf(step) >= time - slack ? step : this.steps.ofArrowAt(point);
+    if (chosen >= 0) this.goTo(chosen);
     else this.show(seek(this.view, time));
   }
 
   /** @param {KeyboardEvent} key */
   press(key) {
-    if (key.ctrlKey || key.metaKey || key.altKey || key.target instanceof HTMLSelectElement) return;
+    if (key.ctrlKey || key.metaKey || key.altKey) return;
     const direction = key.key === "ArrowRight" ? 1 : key.key === "ArrowLeft" ? -1 : 0;
     const action = this.actions.find(([, name]) => name === (key.key === "=" ? "+" : key.key));
     const detail = this.steps.detailOf(this.step());
     if (action) action[2]();
     if (key.key === "b" && detail) this.goTo(detail[2]);
+    // A list that has the focus would change its choice too. It keeps the keys for up and down.
+    if (action || key.key === "b" || direction !== 0) key.preventDefault();
     if (direction === 0) return;
-    key.preventDefault();
     if (!key.shiftKey) return this.goTo(this.steps.find(this.step() + direction, direction, this.view.process));
     const story = this.story();
     const line = story[countUntil(story, ([at]) => at, this.view.cursor - (direction < 0 ? 1 : 0)) - (direction < 0 ? 1 : 0)];
@@ -201,7 +220,7 @@ class RunPage {
         if (data.violation) painter.rule(data.violation.at, "bad");
       },
     });
-    panels.step.replaceChildren(...this.steps.describe(step, (cause) => this.goTo(cause)));
+    refill(panels.step, ...this.steps.describe(step, (cause) => this.goTo(cause)));
     panels.logs.replaceChildren(...describeLogs(data, view.cursor));
     const state = lanes.flatMap((lane) =>
       lane.spans
@@ -213,7 +232,7 @@ class RunPage {
     const past = countUntil(story, ([at]) => at, view.cursor);
     const lines = story.slice(Math.max(0, past - STORY_BEFORE), past + STORY_AFTER);
     const rows = lines.map(([at, text]) => [this.timeLink(at), at > view.cursor ? el("span.faint", text) : text]);
-    panels.story.replaceChildren(table(["time", "event"], rows));
+    refill(panels.story, table(["time", "event"], rows));
   }
 }
 

@@ -8,6 +8,10 @@ const ARROWS_MAX = 250;
 /** Arrows that are steeper than this many pixels of flight would only hide the lanes. */
 const FLIGHT_MIN = 10;
 const TICKS_MAX = 600;
+/** A click may miss an arrow by so many pixels. */
+const ARROW_SLACK = 4;
+
+/** @typedef {{message: Message, from: number[], to: number[]}} Arrow */
 
 /** Steps are named by their numbers in the run, from 1. */
 export class Steps {
@@ -17,6 +21,8 @@ export class Steps {
     this.first = data.steps.first;
     let time = 0;
     this.times = data.steps.gaps.map((gap) => (time += gap));
+    /** @type {Arrow[]} those in the picture */
+    this.arrows = [];
   }
 
   /** @param {number} step */
@@ -55,6 +61,18 @@ export class Steps {
     return this.find(this.first + countUntil(this.times, Number, time) - 1, -1, process);
   }
 
+  /**
+   * @param {number[]} point in pixels
+   * @returns {number} the step that received the message whose arrow is there, or else the one that sent it; -1 without an arrow
+   */
+  ofArrowAt(point) {
+    const near = this.arrows.filter((arrow) => distance(point, arrow) <= ARROW_SLACK);
+    const [nearest] = near.sort((a, b) => distance(point, a) - distance(point, b));
+    if (!nearest) return -1;
+    const [sender, receiver, , sent, , ended, fate] = nearest.message;
+    return fate ? this.at(sent, this.data.processes[sender]) : this.at(ended, this.data.processes[receiver]);
+  }
+
   /** @returns {number} a length of time in which messages are easy to follow */
   messageScale() {
     const flights = this.data.messages.filter((message) => !message[6]).map((message) => message[5] - message[4]);
@@ -68,6 +86,7 @@ export class Steps {
    * @param {number} chosen the step at the cursor
    */
   draw(painter, rows, chosen) {
+    this.arrows = [];
     const [from, to] = painter.x.domain();
     const heights = new Map(rows.filter((row) => row.heading).map((row) => [row.label, row.y + ROW / 2]));
     const [begin, end] = [from, to].map((time) => this.first + countUntil(this.times, Number, time));
@@ -85,10 +104,11 @@ export class Steps {
     painter.pen.beginPath();
     painter.pen.rect(GUTTER, 0, painter.width, painter.height);
     painter.pen.clip();
-    const labels = messages.flatMap((message) => {
+    this.arrows = messages.flatMap((message) => {
       const [y1, y2] = [message[0], message[1]].map((process) => heights.get(this.data.processes[process]));
-      return y1 === undefined || y2 === undefined ? [] : drawArrow(painter, message, y1, y2);
+      return y1 === undefined || y2 === undefined ? [] : [placeArrow(painter.x, message, y1, y2)];
     });
+    const labels = this.arrows.flatMap((arrow) => drawArrow(painter, arrow));
     painter.pen.restore();
     // The labels come last, so that no arrow crosses one. Those of lost messages have the first choice of places.
     labels.sort((a, b) => Number(b.lost) - Number(a.lost));
@@ -128,19 +148,35 @@ function replayHint(data, purpose, options) {
 }
 
 /**
+ * The arrow of a message that did not arrive ends soon after its start.
+ * @param {import("d3-scale").Scale} x
+ * @param {Message} message
+ * @param {number} y1 of the sender
+ * @param {number} y2 of the receiver
+ * @returns {Arrow}
+ */
+function placeArrow(x, message, y1, y2) {
+  const [, , , sent, left, ended, fate] = message;
+  const x1 = x(left < 0 ? sent : left);
+  return { message, from: [x1, y1], to: fate ? [x1 + 12, y1 + Math.sign(y2 - y1) * 0.5 * ROW] : [x(ended), y2] };
+}
+
+/** @param {number[]} point @param {Arrow} arrow @returns {number} the pixels between them */
+function distance([x, y], { from: [x1, y1], to: [x2, y2] }) {
+  const [dx, dy] = [x2 - x1, y2 - y1];
+  const along = Math.max(0, Math.min(1, ((x - x1) * dx + (y - y1) * dy) / (dx * dx + dy * dy) || 0));
+  return Math.hypot(x - x1 - along * dx, y - y1 - along * dy);
+}
+
+/**
  * A message that did not arrive ends at a cross. A wait for the sender's disk is a dotted line.
  * @param {import("./paint.js").Painter} painter
- * @param {Message} message
- * @param {number} y1
- * @param {number} y2
+ * @param {Arrow} arrow
  * @returns {{text: string, x: number, y: number, lost: boolean}[]} its label, if it has ended. That lies on the heading of a
  *   process, which has no bars.
  */
-function drawArrow(painter, [, , kind, sent, left, ended, fate], y1, y2) {
-  const x1 = painter.x(left < 0 ? sent : left);
+function drawArrow(painter, { message: [, , kind, sent, , ended, fate], from: [x1, y1], to: [x2, y] }) {
   painter.line("accent", [painter.x(sent), y1, x1, y1], [1, 2]);
-  const x2 = fate ? x1 + 12 : painter.x(ended);
-  const y = fate ? y1 + Math.sign(y2 - y1) * 0.5 * ROW : y2;
   const colour = ended < 0 ? "faint" : fate ? "bad" : "accent";
   painter.line(colour, [x1, y1, x2, y], fate ? [4, 2] : []);
   const angle = Math.atan2(y - y1, x2 - x1);
