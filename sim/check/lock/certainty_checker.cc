@@ -37,7 +37,9 @@ void CertaintyChecker::Look(uint32_t incarnation, const std::vector<cell::LockVi
 }
 
 void CertaintyChecker::CheckHeld(Time at, uint32_t client, SessionId session, const client::HeldLock& lock) const {
-  if (IncarnationOf(session) != incarnation_) return reporter_->NotJudged("lock.certainty", "the session's cell was replaced");
+  if (incarnation_.has_value() && IncarnationOf(session) != *incarnation_) {
+    return reporter_->NotJudged("lock.certainty", "the session's cell was replaced");
+  }
   reporter_->Judged("lock.certainty");
   if (std::ranges::count(holders_, std::pair(session, client::AtMaster(lock.handle))) > 0) return;
   reporter_->Report("lock.certainty", at, absl::StrCat("c", client, " is certain of ", lock.path, ", which it does not hold"),

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -55,7 +56,7 @@ class CertaintyChecker {
   std::vector<LocalClock> unadjusted_;
   std::vector<LocalClock> clocks_;
   std::map<Key, Promise> promises_;
-  uint32_t incarnation_ = 0;
+  std::optional<uint32_t> incarnation_;  // Unset until an entry has changed a lock.
   std::vector<std::pair<SessionId, HandleId>> holders_;
 };
 

@@ -56,6 +56,18 @@ TEST_F(CertaintyCheckerTest, FindsABeliefInALockThatTheCellDoesNotCount) {
   EXPECT_EQ(Fired(), "lock.certainty");
 }
 
+TEST_F(CertaintyCheckerTest, FindsABeliefBeforeTheCellHasGrantedAnyLock) {
+  CertaintyChecker checker({LocalClock()}, &reporter_);
+  const std::vector<client::HeldLock> held = {Held(v1::EXCLUSIVE)};
+  client::ClientView view;
+  view.state = client::SessionState::kActive;
+  view.session = SessionId(uint64_t{1} << 48);
+  view.lease_end = 1'000;
+  view.held = &held;
+  checker.AfterStep(100, 1, view);
+  EXPECT_EQ(Fired(), "lock.certainty");
+}
+
 TEST_F(CertaintyCheckerTest, FindsASuccessorWithinThatTime) {
   checker_.Removed(SessionId(2), "/a");
   checker_.Removed(SessionId(1), "/b");
