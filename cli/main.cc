@@ -161,7 +161,7 @@ int Main(int argc, char** argv) {
   PointToGlobals(app);
   app.footer(app.get_footer() + "\n\n" + kFooter);  // now, or every verb would inherit it
   context.json = WantsJson(args);
-  if (VerbOf(typed) == "help") {
+  if (AsksForHelp(args)) {
     if (auto failure = FindUnknownVerb(app, all)) return Report(context, *failure);
   }
   const LostValues lost = FindLostValues(app, args);

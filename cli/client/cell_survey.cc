@@ -112,7 +112,11 @@ class Surveyor {
         text = {"lost_directory",
                 {"is a member, but its directory is empty", "check its --dir, or see 'bramah members replace'"}};
       }
-      if (!text.has_value() && unlisted) {  // it was down when the cell removed it, or has never been added
+      // It was down or empty when the cell removed it, or has never been added. What it says of itself assumes that it is a
+      // member, unless it waits as a spare, knows of its removal, or rejoins by itself.
+      const v1::Standing standing = row.reply.standing();
+      const bool knows_its_place = standing == v1::STANDING_JOINING || standing == v1::STANDING_REMOVED || row.reply.rejoins();
+      if (unlisted && !(text.has_value() && knows_its_place)) {
         text = {"not_a_member", {"is not a member of the cell", "stop it, or see 'bramah members add'"}};
       }
       if (row.lacks_baseline) {  // That explains whatever else it reports.

@@ -40,6 +40,8 @@ INSTANTIATE_TEST_SUITE_P(
         Case{{}, 64, "bramah: usage: A subcommand is required; run 'bramah --help'"},
         Case{{"frobnicate"}, 64, "bramah: usage: 'bramah' has no command 'frobnicate'; run 'bramah --help'"},
         Case{{"-o", "text", "sim", "frob"}, 64, "bramah: usage: 'bramah sim' has no command 'frob'; run 'bramah sim --help'"},
+        Case{{"mkdir", "--help"}, 64, "bramah: usage: 'bramah' has no command 'mkdir'; run 'bramah --help'"},
+        Case{{"-h", "sim", "frob"}, 64, "bramah: usage: 'bramah sim' has no command 'frob'; run 'bramah sim --help'"},
         Case{{"ls"}, 64, "bramah: usage: path is required; run 'bramah ls --help'"},
         Case{{"ls", "--no-such-flag", "/ls/local"},
              64,

@@ -105,6 +105,21 @@ TEST_F(OperatorMistakesTest, AnEmptyFounderIsClaimedAndCanBeReplacedAtItsAddress
   Must({"members", "replace", "1", "4=" + at_[1]});
 }
 
+TEST_F(OperatorMistakesTest, AReplacedReplicaThatRunsOnAnEmptyDirectoryOnlyHasToStop) {
+  Found(3);
+  Kill(3);
+  Join(4, at_[4], at_[1]);
+  Must({"members", "replace", "3", "4=" + at_[4]});
+  environment_["BRAMAH_ENDPOINTS"] = at_[1] + "," + at_[2] + "," + at_[3];
+  for (const char* option : {"--never-found", "--founding-wait=1m"}) {
+    Start(3, {"--members", List(3), "--dir", scratch_ + "/empty" + option, option});
+    EXPECT_TRUE(Reports("not_a_member")) << option;
+    const Finished status = Run({"status"});
+    EXPECT_EQ((status.out + status.err).find("members replace"), std::string::npos) << status.out << status.err;
+    Kill(3);
+  }
+}
+
 TEST_F(OperatorMistakesTest, FoundingCanBeForbidden) {
   Start(1, {"--members", List(1), "--never-found", "--founding-wait", "0s"});
   EXPECT_TRUE(Reports("never_found"));
