@@ -64,7 +64,7 @@ containerSecurityContext: {}
 serviceAccount: {create: false, name: "", annotations: {}}
 automountServiceAccountToken: false
 terminationGracePeriodSeconds: 30
-# Fields such as periodSeconds replace those of the chart's probes.
+# Fields such as periodSeconds replace those of the chart's probes. `enabled: false` removes a probe.
 livenessProbe: {}
 readinessProbe: {}
 dnsConfig: {}

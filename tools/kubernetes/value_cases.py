@@ -112,6 +112,17 @@ class Values(Case):
         self.assertEqual(at(objects["StatefulSet"], "spec/template/spec/securityContext"), {})
         self.assertTrue(contains(objects["Service"]["metadata"], {"annotations": MARK, "labels": MARK}))
 
+    def test_a_probe_can_be_turned_off(self) -> None:
+        objects = self.render({"livenessProbe": {"enabled": False}, "readinessProbe": {"enabled": True}})
+        for kind in ("StatefulSet", "Deployment"):
+            self.assertIsNone(at(objects[kind], f"spec/template/{CONTAINER}/livenessProbe"))
+            self.assertEqual(at(objects[kind], f"spec/template/{CONTAINER}/readinessProbe/httpGet/path"), "/readyz")
+
+    def test_the_pod_of_the_hook_has_the_annotations_of_pods(self) -> None:
+        hook = self.here.must(f"helm template demo {CHART} {SECRETS} --set podAnnotations.example=marked "
+                              "--show-only templates/rollback.yaml")
+        self.assertRegex(hook, '"example":"marked".*"helm.sh/hook":"pre-rollback"')
+
     def test_an_option_in_extra_args_replaces_that_of_the_chart(self) -> None:
         for extra, line in OPTIONS:
             with self.subTest(extra):

@@ -85,9 +85,11 @@ spec:
       {{- omit .own "volumes" "volumeMounts" "env" "livenessProbe" | toYaml | nindent 6 }}
       resources: {{ toJson .resources }}
       {{- $ready := dict "httpGet" (dict "path" "/readyz" "port" "metrics") "periodSeconds" 2 "timeoutSeconds" 3 }}
-      readinessProbe: {{ mergeOverwrite $ready ($values.readinessProbe | default dict) | toJson }}
-      {{- with .own.livenessProbe }}
-      livenessProbe: {{ mergeOverwrite . ($values.livenessProbe | default dict) | toJson }}
+      {{- range $name, $own := dict "readinessProbe" $ready "livenessProbe" .own.livenessProbe }}
+      {{- $probe := mergeOverwrite $own (get $values $name | default dict) }}
+      {{- if dig "enabled" true $probe }}
+      {{ $name }}: {{ omit $probe "enabled" | toJson }}
+      {{- end }}
       {{- end }}
       volumeMounts: {{ concat .own.volumeMounts ($values.extraVolumeMounts | default list) | toJson }}
       {{- with $values.extraEnvFrom }}

@@ -19,7 +19,7 @@ kind: Pod
 {{- $pod := print $name "-would-resize-so-roll-back-to-the-current-revision" }}
 {{- $hook := dict "helm.sh/hook" "pre-rollback" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded,hook-failed" }}
 metadata: {{ include "bramah.metadata" (dict "root" . "component" "rollback" "name" $pod "labels" .Values.podLabels
-  "annotations" $hook) }}
+  "annotations" (merge $hook (.Values.podAnnotations | default dict))) }}
 spec:
   {{- include "bramah.basicPod" . | nindent 2 }}
   {{- /* An account that the chart creates may not exist until the rollback is over. */}}
