@@ -92,7 +92,10 @@ void Locator::Fail(Time now) {
   dial_at_ = now + Backoff();
   if (list_.empty()) return;
   if (failures_ % (config_->proxies.size() + list_.size() + 1) == 0) proxies_left_ = config_->proxies.size();
-  if (NextProxy()) return;
+  if (!NextProxy()) NextOfList();
+}
+
+void Locator::NextOfList() {
   if (AvoidsInner()) {
     endpoint_ = config_->endpoints[outer_cursor_++ % config_->endpoints.size()];
     return;
@@ -114,7 +117,9 @@ bool Locator::NotMaster(Time now, const std::string& hint) {
   if (skipped_hint_) failures_ = 0;
   const bool prefers_proxy = at_proxy_ || proxies_left_ > 0;
   if (prefers_proxy || by_hint_ || skipped_hint_ || hint.empty() || hint == endpoint_ || hint.size() > kEndpointBytesMax) {
+    const std::string hinted = by_hint_ ? endpoint_ : "";
     Fail(now);
+    if (!hinted.empty() && endpoint_ == hinted && !at_proxy_ && !list_.empty()) NextOfList();
     return false;
   }
   Advance();

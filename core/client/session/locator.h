@@ -2,7 +2,8 @@
 //
 // The configured endpoints are tried in turn from a drawn position on, with a doubling, jittered back-off. A replica that is not
 // the master may name the one that is: that hint is followed at once, but only once in a row, because two deposed masters may
-// name each other for ever; after a hint that did not help the list goes on.
+// name each other for ever; after a hint that did not help the list goes on. It skips the replica that has just denied the hint,
+// because a deposed master that is cut off would hold the next request for as long again.
 //
 // Members come and go. A master says who they are, and from then on they are tried first. The other configured endpoints may
 // all be dead, so a member is also tried after each of them. A replica that is not master, and may itself have left the cell,
@@ -77,6 +78,8 @@ class Locator {
   void Advance();
   // Goes on to a proxy, unless all have been tried.
   bool NextProxy();
+  // REQUIRES: the list is not empty.
+  void NextOfList();
 
   const ClientConfig* config_;
   uint64_t seed_ = 0;

@@ -32,6 +32,25 @@ TEST(Locator, StartsAnywhereInTheListAndGoesRound) {
   EXPECT_EQ(first.size(), 3u);
 }
 
+TEST(Locator, DoesNotReturnAtOnceToAHintedReplicaThatIsNotMaster) {
+  const ClientConfig config = ThreeEndpoints();
+  for (uint64_t seed = 0; seed < 8; ++seed) {
+    for (const std::string& hint : config.endpoints) {
+      Locator locator(&config);
+      locator.Seed(seed);
+      if (!locator.NotMaster(0, hint)) continue;
+      EXPECT_FALSE(locator.NotMaster(0, ""));
+      EXPECT_NE(locator.endpoint(), hint);
+      std::set<std::string> seen;
+      for (int turn = 0; turn < 3; ++turn) {
+        locator.Fail(0);
+        seen.insert(locator.endpoint());
+      }
+      EXPECT_EQ(seen.size(), 3u);
+    }
+  }
+}
+
 TEST(Locator, BacksOffDoublingWithJitterUpToTheMaximum) {
   const ClientConfig config = ThreeEndpoints();
   Locator locator(&config);
