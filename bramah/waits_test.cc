@@ -45,7 +45,7 @@ BeginWait Calling(Call call) {
   };
 }
 
-// The rows of "Waits and retries" in docs/library.md.
+// The rows of the table in bramah/waits.md.
 const std::map<std::string, BeginWait> kWaits = {
     {"Read", Calling([](Session& session) { return session.ReadAsync(kAwaitedFile); })},
     {"Write", Calling([](Session& session) { return session.WriteAsync(kAwaitedFile, "1"); })},
@@ -139,6 +139,21 @@ TEST_P(WaitsTest, HearsOfADenialAndBacksOff) {
   ExpectCause("ACL");
   SetAcls("everyone");
   ExpectRecovery();
+}
+
+TEST_P(WaitsTest, RetriesSoonInANewSessionAlthoughItBackedOffLongAgo) {
+  SetAcls("nobody");
+  Begin();
+  ExpectCause("ACL");
+  wired_.Pass(absl::Minutes(1));
+  SetAcls("everyone");
+  ExpectRecovery();
+  wired_.Pass(absl::Minutes(1));
+  SetAcls("nobody");
+  keeper_.Renew();
+  wired_.Pass(absl::Milliseconds(500));
+  SetAcls("everyone");
+  EXPECT_EQ(ToldWithin(absl::Seconds(3)), "");
 }
 
 TEST_P(WaitsTest, HearsOfTheLimitOfHandlesAndBacksOff) {

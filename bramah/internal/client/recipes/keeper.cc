@@ -234,7 +234,6 @@ void Keeper::Begin(uint64_t number) {
   const auto found = tasks_.find(number);
   if (found == tasks_.end() || found->second.stop != nullptr || link_ == nullptr) return;
   Task& task = found->second;
-  task.began = loop_->Now();
   task.stop = task.attempt(link_, [weak = weak_from_this(), number, attempts = ++task.attempts] {
     if (const std::shared_ptr<Keeper> self = weak.lock()) self->OnFailed(number, attempts);
   });
@@ -245,7 +244,8 @@ void Keeper::OnFailed(uint64_t number, uint64_t attempts) {
   if (found == tasks_.end() || found->second.attempts != attempts || found->second.stop == nullptr) return;
   Task& task = found->second;
   std::exchange(task.stop, nullptr)();
-  task.pause = NextPause(task.pause, loop_->Now() - task.began);
+  task.pause = NextPause(task.pause, loop_->Now() - task.due);
+  task.due = loop_->Now() + task.pause;
   link_->After(task.pause, [weak = weak_from_this(), number] {
     if (const std::shared_ptr<Keeper> self = weak.lock()) self->Begin(number);
   });

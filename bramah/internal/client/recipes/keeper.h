@@ -55,8 +55,8 @@ class Keeper : public std::enable_shared_from_this<Keeper> {
     std::function<void(const absl::Status&)> unopened;
     std::function<void()> stop = nullptr;  // null: no attempt is under way
     uint64_t attempts = 0;
-    Time began = 0;
-    Duration pause = 0;  // before the latest attempt
+    Duration pause = 0;  // after the latest failure
+    Time due = 0;        // The end of that pause. A new session begins an attempt too, but that is no failure.
   };
   struct Waiter {
     Pending<std::shared_ptr<Session>>::Promise promise;
