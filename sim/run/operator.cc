@@ -134,6 +134,12 @@ void Operator::MoveAll() {
     for (v1::Member& member : *config.bootstrap.mutable_members()) member = list.members(static_cast<int>(member.id() - 1));
     if (!IsEmpty(replica)) config.bootstrap.clear_members();
   }
+  // The operator interrupts a `members move` that may still wait, because the endpoint that it names is gone.
+  for (const v1::Operation& operation : plan_.operation()) {
+    if (operation.moves() == 0) continue;
+    const ProcessId client = world_.replicas() + static_cast<ProcessId>(std::stoul(operation.client().substr(1))) - 1;
+    if (!world_.GoneForGood(client)) world_.Restart(client, 0);
+  }
 }
 
 void Operator::Lose(ProcessId replica, Duration down_for, const Files& files, Mistake mistake) {

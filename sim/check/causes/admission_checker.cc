@@ -30,11 +30,12 @@ bool ReceivesOperatorRequest(const ProcessStep& step) {
 void AdmissionChecker::AfterStep(const ProcessStep& step) {
   if (uplink_) had_uplink_ = step.local;
   FollowConnections(step);
+  // A refusal needs a cause at some instant of the step, so a session that the step hands out does not yet free its place.
+  step.ForEachSent<v1::Farewell>([&](ConnId conn, const v1::Farewell& farewell) { CheckFarewell(step, conn, farewell.code()); });
   step.ForEachSent<v1::CreateSessionReply>([this](ConnId conn, const v1::CreateSessionReply& reply) {
     const auto to = clients_.find(conn);
     if (to != clients_.end() && !to->second.proxy && reply.code() == v1::OK) to->second.has_session = true;
   });
-  step.ForEachSent<v1::Farewell>([&](ConnId conn, const v1::Farewell& farewell) { CheckFarewell(step, conn, farewell.code()); });
   FollowCloses(step);
 
   // Only the clients that the step has not sent away are left.

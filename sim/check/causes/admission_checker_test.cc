@@ -56,6 +56,16 @@ TEST_F(AdmissionCheckerTest, ALiveSessionKeepsItsPlace) {
   EXPECT_EQ(Connect(false, v1::OK, session_), "");
 }
 
+TEST_F(AdmissionCheckerTest, ASessionThatIsHandedOutFreesItsPlaceOnlyAfterThatStep) {
+  settings_.clients_max = 4;
+  server_.sessions = 3;
+  checker_.AfterStep(OfReplica(0));
+  ASSERT_EQ(Connect(false, v1::OK), "");
+  out().Send<v1::CreateSessionReply>(conn_);
+  EXPECT_EQ(Connect(false, v1::LIMIT_REACHED), "");
+  EXPECT_EQ(Connect(false, v1::LIMIT_REACHED), "cause.refusal");
+}
+
 TEST_F(AdmissionCheckerTest, AProxyKeepsToItsLimitAndSendsClientsAwayWithoutAMaster) {
   settings_.proxy_clients_max = 1;
   EXPECT_EQ(Connect(true, v1::OK), "");

@@ -12,6 +12,7 @@ namespace bramah::sim {
 void MasterServiceChecker::AfterStep(const ProcessStep& step) {
   const replica::ServerView& view = *step.server;
   timer_overdue_ = step.local > timer_due_;
+  if (timer_overdue_ && step.local - timer_due_ > settings_->election_min / 2) stalled_until_ = step.local;
   FollowRequests(step);
   FollowTimer(step);
   if (view.phase == replica::Phase::kNone) {
@@ -227,9 +228,9 @@ void MasterServiceChecker::CheckWriteWait(const ProcessStep& step) const {
   const cell::Cell& cell = *step.server->cell;
   // A cache lease ends with the leader lease, within an election timeout.
   const Duration allowed = settings_->election_min * 3 / 2;
-  // The time after the master's timer was due does not count.
+  // The time after the master's timer was due does not count, and a master that has stalled sends its invalidations only then.
   const Time waited_until = std::min(step.local, timer_due_);
-  const Duration waited = waited_until - step.server->held_since;
+  const Duration waited = waited_until - std::max(step.server->held_since, stalled_until_);
   if (waited <= allowed) return step.Judged("cache.write_wait");
 
   if (timer_overdue_) return step.NotJudged("cache.write_wait", "the master's timer is overdue");

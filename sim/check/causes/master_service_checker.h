@@ -18,7 +18,7 @@
 //     Broken by: all sessions are settled, and the master goes on holding a write.
 //     A breach is not judged in the instant in which the write is first held, or in a cell with proxies.
 //   cache.write_wait
-//     A write waits no longer than a cache lease lasts.
+//     A write waits no longer than a cache lease lasts, counted from the end of the master's latest stall.
 //     Broken by: with an election timeout of 1 s, the master holds a write for 2 s.
 //     A longer wait is not judged if the master's timer is overdue, if a client caches for as long as its session lasts, or if
 //     the write may be a removal or wait behind one.
@@ -108,6 +108,7 @@ class MasterServiceChecker {
   Time serves_until_ = INT64_MIN;  // The end of the master's leader lease after its latest step. INT64_MIN unless it serves.
   Time timer_due_ = kNever;        // When the timer that sends invalidations is due. kNever if it is not armed.
   bool timer_overdue_ = false;     // That time had passed when the present step began.
+  Time stalled_until_ = INT64_MIN;  // The latest step that came more than half an election timeout after the timer was due.
   bool writing_ = false;           // A write was held or not yet applied before the present step.
   std::map<RequestKey, uint64_t> first_epochs_;  // Under a rate limit, the epoch with which each request first arrived.
   std::map<RemovalKey, uint64_t> removals_;      // The request id of each unfinished command that may remove a node.

@@ -98,6 +98,18 @@ TEST_F(MasterServiceCheckerTest, HoldsAWriteNoLongerThanACacheLeaseLasts) {
   EXPECT_EQ(Reported(), "cache.write_wait");
 }
 
+TEST_F(MasterServiceCheckerTest, CountsTheWaitOfAWriteFromTheEndOfAStall) {
+  settings_.election_min = kSecond / 10;
+  server_.held_since = 0;
+  out().Arm(TimerId::kSessions, 0);
+  checker_.AfterStep(OfReplica(0));
+  checker_.AfterStep(OfReplica(500 * kMillisecond, TimerFired{TimerId::kSessions}));
+  checker_.AfterStep(OfReplica(650 * kMillisecond));
+  EXPECT_EQ(Reported(), "");
+  checker_.AfterStep(OfReplica(651 * kMillisecond));
+  EXPECT_EQ(Reported(), "cache.write_wait");
+}
+
 TEST_F(MasterServiceCheckerTest, MayHoldAWriteLongerBehindARemoval) {
   settings_.election_min = kSecond / 10;
   v1::Request request;

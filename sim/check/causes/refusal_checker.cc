@@ -44,6 +44,7 @@ uint64_t OverheadOf(const cell::Cell& cell, uint64_t room) {
 
 RefusalChecker::RefusalChecker(const CauseSettings& settings, ClientRequests* requests, Reporter* reporter)
     : limits_(settings.limits),
+      clients_cache_(settings.client_cache),
       rooms_(settings.replicas + 1, settings.volume_bytes),
       requests_(requests),
       reporter_(reporter),
@@ -263,8 +264,8 @@ void RefusalChecker::Answered(Time at, uint32_t client, CallId id, const v1::Out
   const v1::Command& command = call.command;
   const auto handle = record.handles.find(command.handle());
   const std::string& path = handle != record.handles.end() ? handle->second.path : command.path();
-  // The sides of a fork sign sequencers and handles with different keys.
-  const bool fork_explains = code == v1::BAD_SEQUENCER || code == v1::BAD_HANDLE;
+  // The sides of a fork sign sequencers and handles with different keys, and a cache keeps an absence from its own side.
+  const bool fork_explains = code == v1::BAD_SEQUENCER || code == v1::BAD_HANDLE || (code == v1::NOT_FOUND && clients_cache_);
   reporter_->Report(is_timeout ? "cause.timeout" : "cause.refusal", at,
                     absl::StrCat("c", client, " gets ", v1::Code_Name(code), " for ", v1::CommandKind_Name(command.kind()),
                                  path.empty() ? "" : " of ", path, ", which had no cause at any instant of the call"),

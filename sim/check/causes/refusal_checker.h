@@ -86,6 +86,7 @@ class RefusalChecker {
   bool HasCause(const ClientRecord& record, const OpenCall& call, v1::Code code, const cell::Cell* cell) const;
 
   cell::Limits limits_;  // The cell's limits.
+  bool clients_cache_;
   std::vector<uint64_t> rooms_;  // What each replica was last told of the room on its volume, by its id. 0: it has no limit.
   ClientRequests* requests_;
   Reporter* reporter_;

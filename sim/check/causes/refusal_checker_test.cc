@@ -130,6 +130,18 @@ TEST_F(RefusalCheckerTest, TheSessionOfAReplacedForkIsExcusedOnlyForABadSignatur
   }
 }
 
+TEST_F(RefusalCheckerTest, OnlyTheCacheOfAReplacedForkMayKeepAnAbsence) {
+  settings_.client_cache = true;
+  RefusalChecker checker(settings_, &requests_, &reporter_);
+  v1::Outcome absent;
+  absent.set_code(v1::NOT_FOUND);
+  for (const uint32_t forked : {2, 1}) {
+    reporter_.Grant(Excuse::kUndetectableMistake, Subject::ForkedSession(forked), 0);
+    checker.Answered(0, 1, Read("/f"), absent, &cell_.cell());
+    EXPECT_EQ(Reported(), forked == 1 ? "" : "cause.refusal");
+  }
+}
+
 TEST_F(RefusalCheckerTest, OnlyContradictoryOptionsAreMalformed) {
   EXPECT_EQ(Accepted(Ask(cell::OpenPath(session_, 2, 0, "/g", cell::kFile | v1::OPEN_DIRECTORY))), "");
   EXPECT_EQ(Accepted(Ask(cell::OpenPath(session_, 2, 0, "/g", cell::kFile | v1::OPEN_DIRECTORY, "text"))), "MALFORMED");

@@ -10,7 +10,9 @@ namespace bramah::sim {
 // A leader may append an entry of its own in any step.
 OriginalChecker::State OriginalChecker::StateOf(const replica::ServerView& view) {
   const LogIndex last = view.role == replica::Role::kLeader ? LogIndex() : view.log->last();
-  return {view.term, view.vote, view.leader, last, view.standing};
+  const bool is_empty = view.standing == v1::STANDING_LISTENING || view.standing == v1::STANDING_NEVER_FOUND ||
+                        view.standing == v1::STANDING_AWAITS_FOUNDERS || view.standing == v1::STANDING_OTHER_FOUNDERS;
+  return {view.term, view.vote, view.leader, last, is_empty ? v1::STANDING_CLAIMED : view.standing};
 }
 
 void OriginalChecker::DeliveredToReplica(const std::string& from, const replica::ServerView& view) {

@@ -1,6 +1,9 @@
 // operator.copy: nothing that a copy of a cell does changes its running original [D-82]. No message of a copy changes the term,
 // the vote, the leader, the log or the standing of one of the original's replicas, and no copy serves one of its clients.
 //
+// A replica on an empty directory has no identity by which to tell a copy from its original. It may learn from either that its
+// cell exists, which only keeps it from bootstrapping a second one.
+//
 // The shortest run that breaks it: the copy s1 is elected in a later term, dials r2, and r2 follows it.
 //
 // A step in which the replica hands over its leadership is not judged, because that may end at any input. All other checkers go

@@ -35,6 +35,16 @@ TEST_F(OriginalCheckerTest, OnlyAChangeInTheStepOfACopysMessageCounts) {
   EXPECT_EQ(Message(), "r2 is changed by a message of the copy s1");
 }
 
+TEST_F(OriginalCheckerTest, AnEmptyReplicaMayLearnFromACopyOnlyThatItsCellExists) {
+  for (const v1::Standing after : {v1::STANDING_CLAIMED, v1::STANDING_MEMBER}) {
+    view_.standing = v1::STANDING_NEVER_FOUND;
+    checker_.DeliveredToReplica("s1", view_);
+    view_.standing = after;
+    checker_.AfterStep(0, ReplicaId(2), view_);
+    EXPECT_EQ(Message().empty(), after == v1::STANDING_CLAIMED);
+  }
+}
+
 TEST_F(OriginalCheckerTest, ACopyMayOnlyGreetAndRefuseAClient) {
   checker_.DeliveredToClient(0, "s1", "c1", MessageKind::kHello);
   checker_.DeliveredToClient(0, "s1", "c1", MessageKind::kFarewell);
