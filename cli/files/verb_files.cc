@@ -434,7 +434,7 @@ void AddFileVerbs(CLI::App& app, Context& context) {
   AddSequencerOption(*add, add_args->sequencer);
   auto put_args = std::make_shared<FileArgs>();
   CLI::App* put = AddVerb(app, context, "put", "Set the contents of a file, creating it if needed", put_args, Put);
-  AddContents(*put, put_args, "Contents; standard input if - or absent, in which case it may not be empty");
+  AddContents(*put, put_args, "Contents; - reads standard input, and so does no value, which rejects an empty input");
   put->add_option("--if-generation", put_args->if_generation, "Write only if the content generation is N")->type_name("N");
   AddSequencerOption(*put, put_args->sequencer);
   put->callback([put_args, &context] { context.run = [put_args, &context] { return RunPut(context, *put_args); }; });

@@ -84,9 +84,9 @@ std::string SuperLogin(const std::string& text) {
 std::string Invitation(const net_real::ServerOptions& options, const std::string& join) {
   const size_t colon = options.listen.rfind(':');
   const std::string port = options.listen.ends_with(":0") ? ":PORT" : options.listen.substr(colon);
-  return "this replica is waiting to be added to the cell: bramah members add " + std::to_string(options.id) + "=" +
-         (IsWildcard(options.listen) ? "HOST" : OneLine(options.listen.substr(0, colon))) + port + " --endpoints " +
-         OneLine(join);
+  return "this replica is waiting to be added to the cell; unless it replaces a member, run: bramah members add " +
+         std::to_string(options.id) + "=" + (IsWildcard(options.listen) ? "HOST" : OneLine(options.listen.substr(0, colon))) +
+         port + " --endpoints " + OneLine(join);
 }
 
 DaemonLog LogOf(const net_real::ServerOptions& options, const DaemonOptions& outlook) {
