@@ -58,8 +58,8 @@ TEST(MetricsTextTest, TheDocumentationListsEachMetricAsItDescribesItself) {
   for (std::sregex_iterator line(page.begin(), page.end(), help), end; line != end; ++line) {
     rows += "| `" + line->str(1) + "` | " + line->str(2) + " |\n";
   }
-  EXPECT_TRUE(ContentsOf("docs/metrics.md").ends_with("\n| metric | description |\n| --- | --- |\n" + rows))
-      << "the table in docs/metrics.md has to be:\n" << rows;
+  EXPECT_TRUE(ContentsOf("cli/server/metrics.md").ends_with("\n| metric | description |\n| --- | --- |\n" + rows))
+      << "the table in cli/server/metrics.md has to be:\n" << rows;
 }
 
 TEST(MetricsTextTest, AlertsAreAboutMetricsThatThereAre) {
