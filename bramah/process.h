@@ -30,7 +30,7 @@ namespace bramah {
 //
 // A crash of the process loses the changes that are still queued, and may interrupt one write. What was carried out stays
 // readable, but is durable only after a Sync. A power failure may lose any part of what is not durable: each change of a name,
-// the end of a file that has grown, and each sector of 512 bytes, which then has the contents of its last sync.
+// a truncation, the end of a file that has grown, and each sector of 512 bytes, which then has the contents of its last sync.
 //
 // A name has 1 to 255 bytes, no slash and no NUL, and is not "." or "..". Changing or syncing a file with another name, or one
 // that does not exist, is reported as by SimulatedHost::Broken.

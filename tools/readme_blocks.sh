@@ -3,9 +3,9 @@
 #
 # A block is run if the line before it is `<!-- run -->`. A line `<!-- shows: REGEX -->` behind it demands that what the block has
 # printed matches that extended regular expression. Blocks run in order in one shell, so a later one sees the variables and the
-# background jobs of an earlier one. A block after `<!-- prints -->` is the whole output of the block that ran last; only numbers
-# of ten or more digits, such as generations, may differ. After `<!-- resembles -->`, all numbers and hashes may differ.
-# Both leave out the lines of progress that a sweep or the shrinker prints on a slow machine.
+# background jobs of an earlier one. A block after `<!-- prints -->` is the whole output of the block that ran last; only real time
+# and numbers of ten or more digits, such as generations, may differ. After `<!-- resembles -->`, all numbers and hashes may
+# differ. Both leave out the lines of progress that a sweep or the shrinker prints on a slow machine.
 
 # readme_script FILE: the script, on standard output. It stops at the first command that fails and at the first output that does
 # not match, naming the line of the block. Fails if a marker is malformed or has no block, because a check would be skipped.
@@ -24,7 +24,7 @@ ended() {
 trap ended EXIT
 masked() { sed -E '/^[0-9]+ (of [0-9]+ seeds|runs), /d' | sed -E "s/$1/N/g"'; $a\'; }
 matches() { diff <(printf '%s' "$2" | masked "$1") <(masked "$1" < "$shown"); }
-prints() { matches '[0-9]{10,}' "$1"; }
+prints() { matches '[0-9]{10,}|[0-9.]+ s of real time' "$1"; }
 resembles() { matches '[0-9a-f]{16}|[0-9]+([.][0-9]+)?' "$1"; }
 END
   awk -v quote="'" '

@@ -1,4 +1,4 @@
-// TraceReader: reads a trace of any release (docs/debugging.md) step by step, and holds one step in memory at a time. The input
+// TraceReader: reads a trace of any release (sim/trace/format.md) step by step, and holds one step in memory at a time. The input
 // may be any bytes: what is not a whole trace ends with a reason. A step takes one line, or several if a tool has indented it.
 #ifndef BRAMAH_SIM_DIFF_TRACE_READER_H_
 #define BRAMAH_SIM_DIFF_TRACE_READER_H_

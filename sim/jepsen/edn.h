@@ -1,4 +1,4 @@
-// Prints operations as a history in EDN, the form that Jepsen's checkers of linearizability read. docs/debugging.md describes it.
+// Prints operations as a history in EDN, the form that Jepsen's checkers of linearizability read; see sim/jepsen/format.md.
 #ifndef BRAMAH_SIM_JEPSEN_EDN_H_
 #define BRAMAH_SIM_JEPSEN_EDN_H_
 

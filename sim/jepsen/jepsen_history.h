@@ -1,5 +1,5 @@
 // JepsenHistory: turns the calls of a run into operations on registers and mutexes, for an outside checker of linearizability.
-// The history uses only what clients ask, hear and believe. docs/debugging.md says what each call becomes.
+// The history uses only what clients ask, hear and believe. sim/jepsen/format.md says what each call becomes.
 #ifndef BRAMAH_SIM_JEPSEN_JEPSEN_HISTORY_H_
 #define BRAMAH_SIM_JEPSEN_JEPSEN_HISTORY_H_
 

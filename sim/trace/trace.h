@@ -16,7 +16,7 @@
 
 namespace bramah::sim {
 
-// Writes a run as lines of JSON, which docs/debugging.md describes. Call Begin, Add for each step, and Finish.
+// Writes a run as lines of JSON, which sim/trace/format.md describes. Call Begin, Add for each step, and Finish.
 class TraceWriter {
  public:
   // `write` gets each line without its line feed. It gets a step only when the next one is added, because the last has a mark.

@@ -1,4 +1,4 @@
-"""Disturbs cells of real processes, and prints the table of docs/guarantees.md. Exits 1 if a live holder loses its lock, or if a
+"""Disturbs cells of real processes, and prints the table of README.md. Exits 1 if a live holder loses its lock, or if a
 dead holder's lock is not free two leases after the disturbance. It needs an idle machine, namespaces, iproute2 and Kazoo."""
 import argparse
 import json
