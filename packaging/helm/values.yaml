@@ -64,7 +64,7 @@ containerSecurityContext: {}
 serviceAccount: {create: false, name: "", annotations: {}}
 automountServiceAccountToken: false
 terminationGracePeriodSeconds: 30
-# Fields such as periodSeconds replace those of the chart's probes. `enabled: false` removes a probe.
+# Fields such as periodSeconds replace those of the chart's probes, and so does another handler. `enabled: false` removes a probe.
 livenessProbe: {}
 readinessProbe: {}
 dnsConfig: {}

@@ -118,6 +118,12 @@ class Values(Case):
             self.assertIsNone(at(objects[kind], f"spec/template/{CONTAINER}/livenessProbe"))
             self.assertEqual(at(objects[kind], f"spec/template/{CONTAINER}/readinessProbe/httpGet/path"), "/readyz")
 
+    def test_another_handler_replaces_that_of_a_probe_and_a_paused_replica_has_no_liveness_probe(self) -> None:
+        handler = {"tcpSocket": {"port": 7000}}
+        replicas = self.render({"paused": True, "livenessProbe": handler, "readinessProbe": handler})["StatefulSet"]
+        self.assertTrue(contains(at(replicas, f"spec/template/{CONTAINER}"),
+                                 {"livenessProbe": None, "readinessProbe": {**handler, "httpGet": None, "periodSeconds": 2}}))
+
     def test_the_pod_of_the_hook_has_the_annotations_of_pods(self) -> None:
         hook = self.here.must(f"helm template demo {CHART} {SECRETS} --set podAnnotations.example=marked "
                               "--show-only templates/rollback.yaml")

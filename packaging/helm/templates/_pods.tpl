@@ -86,9 +86,11 @@ spec:
       resources: {{ toJson .resources }}
       {{- $ready := dict "httpGet" (dict "path" "/readyz" "port" "metrics") "periodSeconds" 2 "timeoutSeconds" 3 }}
       {{- range $name, $own := dict "readinessProbe" $ready "livenessProbe" .own.livenessProbe }}
-      {{- $probe := mergeOverwrite $own (get $values $name | default dict) }}
-      {{- if dig "enabled" true $probe }}
-      {{ $name }}: {{ omit $probe "enabled" | toJson }}
+      {{- $given := get $values $name | default dict }}
+      {{- if and $own (dig "enabled" true $given) }}
+      {{- /* A probe may have only one handler. */}}
+      {{- $base := pick $given "exec" "grpc" "tcpSocket" | empty | ternary $own (omit $own "httpGet") }}
+      {{ $name }}: {{ omit (mergeOverwrite $base $given) "enabled" | toJson }}
       {{- end }}
       {{- end }}
       volumeMounts: {{ concat .own.volumeMounts ($values.extraVolumeMounts | default list) | toJson }}
