@@ -87,7 +87,9 @@ std::optional<Failure> RunProcedure(const Context& context, CellSession& session
     }
     if (!context.json && joins != 0 && procedure.accepted() && now - reported_at >= kProgressEvery) {
       reported_at = now;
-      const char* const stuck = now - progress_at > 3 * kProgressEvery ? ", and makes no progress; see the master's log" : "";
+      // The count stands still while a snapshot is sent.
+      const char* const stuck =
+          now - progress_at > 3 * kProgressEvery ? ", as before; unless it is receiving a snapshot, see the master's log" : "";
       std::fprintf(stderr, "%s is catching up: %s entries behind%s\n", MemberName(joins).c_str(),
                    std::to_string(procedure.behind()).c_str(), stuck);
     }

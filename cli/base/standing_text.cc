@@ -16,7 +16,10 @@ std::optional<StandingText> DescribeStanding(const v1::StatusReply& status) {
   }
   switch (status.standing()) {
     case v1::STANDING_MEMBER: return std::nullopt;
-    case v1::STANDING_JOINING: return StandingText{"joining", {"is waiting to be added to a cell", "run 'bramah members add'"}};
+    case v1::STANDING_JOINING:
+      return StandingText{
+          "joining",
+          {"is waiting to be added to a cell", "run 'bramah members add', or 'bramah members replace' if it replaces a member"}};
     case v1::STANDING_REMOVED:
       return StandingText{"removed", {"was removed from the cell", "stop it, and remove it from the clients' endpoints"}};
     case v1::STANDING_LISTENING:

@@ -69,7 +69,8 @@ std::optional<net_real::Failure> FindMixture(const std::vector<net_real::Replica
     cause += (i == 0 ? ": " : ", ") + groups[i].endpoints + " to '" + groups[i].cell + "'" + id;
     if (groups[i].site.value_or(0) != 0) cause += " (moved or copied)";
   }
-  return net_real::Failure{net_real::kExitConfig, "mixed_cells", cause, "pass the endpoints of one cell"};
+  return net_real::Failure{net_real::kExitConfig, "mixed_cells", cause,
+                           "pass the endpoints of one cell, or after a restore, stop the old cell's replicas"};
 }
 
 CellStatus AskCell(const std::vector<std::string>& endpoints, Duration timeout, std::shared_ptr<net_real::TlsDirectory> tls,

@@ -16,6 +16,8 @@ namespace {
 using TableRows = std::vector<std::vector<std::string>>;
 
 constexpr Duration kMasterPatience = 2 * kSecond;
+// Once the page tells of a failure. A master that does not serve yet keeps a session for each attempt that is given up.
+constexpr Duration kOpeningPatience = 120 * kSecond;
 constexpr Duration kLocksEvery = kSecond;
 constexpr Duration kSessionsEvery = 10 * kSecond;  // the master logs each such request of an operator
 constexpr Duration kWatchedFor = 5 * kSecond;
@@ -81,7 +83,9 @@ void MasterPoller::Run() {
   context_.timeout = kMasterPatience;
   context_.tls = nullptr;  // it belongs to another thread
   while (!stopping_) {
-    if (const std::optional<Failure> failure = PollOneSession()) {
+    const std::optional<Failure> failure = PollOneSession();
+    context_.timeout = failure.has_value() ? kOpeningPatience : kMasterPatience;
+    if (failure.has_value()) {
       const std::lock_guard lock(mutex_);
       locks_.problem = sessions_.problem = Problem{failure->cause, failure->remedy}.Line();
     }
@@ -92,7 +96,7 @@ void MasterPoller::Run() {
 std::optional<Failure> MasterPoller::PollOneSession() try {
   if (auto failure = OpenTls(context_)) return failure;
   CellSession session(context_, "local");
-  if (auto failure = session.Open()) return failure;
+  if (auto failure = session.Open([this] { return stopping_.load(); })) return failure;
   Poll(session);
   return std::nullopt;
 } catch (const std::system_error& error) {

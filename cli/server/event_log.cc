@@ -23,7 +23,9 @@ std::string WhyRefused(const CoreEvent& event) {
   const std::string peer = "replica " + std::to_string(event.replica.value());
   const std::string failed = "handshake with " + peer + " failed: ";
   switch (event.code) {
-    case v1::MIXED_CELLS: return peer + " belongs to another cell and is ignored; correct --members there or here";
+    case v1::MIXED_CELLS:
+      return peer + " belongs to another cell and is ignored; correct --members there or here, or after a restore, stop the " +
+             "old cell's replicas";
     case v1::OTHER_SITE:
       return peer + " belongs to a copy of this cell, or only one of the two has moved, and is ignored; if the cell has moved, " +
              "give all replicas the same --members, and replace one that has missed an earlier move";
@@ -37,7 +39,7 @@ std::string WhyRefused(const CoreEvent& event) {
       return peer + " has not answered for half a minute; start it, check its disk, or see 'bramah members replace'";
     case v1::OLDER_DIRECTORY:
       return failed + "one side's directory is an older copy that lacks later votes or writes; see 'bramah members replace'";
-    case v1::WAS_REMOVED: return failed + "one side has left the cell; stop it, and remove its directory";
+    case v1::WAS_REMOVED: return failed + "one side has left the cell; stop the one that 'bramah members list' does not show";
     case v1::UNSUPPORTED:
       return failed + "one side's release is too old; compare the versions in 'bramah status', and upgrade the older";
     default:

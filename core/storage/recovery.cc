@@ -142,7 +142,7 @@ bool Recoverer::ReadIdentity() {
   if (!IsExpected(*found, expect_)) {
     return Refused(Refuse(HaltReason::kForeignDirectory,
                           {absl::StrCat("the directory belongs to ", Describe(*found), ", but expected ", Describe(expect_)),
-                           "start this replica with its own directory"}));
+                           "correct --id and --cell, or use this replica's own directory; a new replica needs an empty one"}));
   }
   result_.recovered.identity = *found;
   owner_ = OwnerOf(*found);

@@ -201,6 +201,13 @@ TEST_F(ServicesTest, MarksAndStateCanBeExpected) {
   EXPECT_EQ(spans[1].look.text, "7");
 }
 
+TEST_F(ServicesTest, ThePageShowsAMessageAsItWasSent) {
+  asked_ = [](SimulatedHost& host, uint64_t) { host.Send(2, "281474976710664"); };
+  std::string inputs;
+  for (const sim::StepDetail& step : sim::RecordRun(Plan(""), options_, 2 * kSecond).details) inputs += step.text.input + "\n";
+  EXPECT_THAT(inputs, testing::HasSubstr("text=281474976710664"));
+}
+
 TEST_F(ServicesTest, EachKindOfInputIsAStepOfTheTraceAndOfInject) {
   asked_ = [](SimulatedHost& host, uint64_t) { host.Send(2, "put"); };
   heard_ = [](SimulatedHost& host, const std::string&) { host.After(absl::Seconds(1), [&host] { host.disk()->Create("f"); }); };

@@ -36,10 +36,7 @@ void StepRecorder::FinishStep(absl::FunctionRef<StepText()> describe) {
   recording_.steps.push_back({begun.at, begun.process, name->second});
   causes_[begun.process].latest = step;
   if (!recording_.IsDetailed(step)) return;
-  StepText text = describe();
-  text.input = ReadableText(text.input);
-  for (std::string& effect : text.effects) effect = ReadableText(effect);
-  recording_.details.push_back({std::move(text), begun.cause, {}});
+  recording_.details.push_back({describe(), begun.cause, {}});
 }
 
 void StepRecorder::ServiceStepped(Time, ProcessId, const ServiceStep& step) {
@@ -47,7 +44,13 @@ void StepRecorder::ServiceStepped(Time, ProcessId, const ServiceStep& step) {
 }
 
 void StepRecorder::Stepped(Time, ProcessId process, const Node&, const Input& input, const Effects& effects) {
-  FinishStep([&] { return DescribeStep(input, effects); });
+  // The messages of a service are the user's text, so only here do positions get their short form.
+  FinishStep([&] {
+    StepText text = DescribeStep(input, effects);
+    text.input = ReadableText(text.input);
+    for (std::string& effect : text.effects) effect = ReadableText(effect);
+    return text;
+  });
   const uint32_t step = causes_[process].latest;
   for (const Effects::Ref ref : effects.ops()) {
     if (ref.op == Effects::Op::kArm) causes_[process].timers[static_cast<size_t>(effects.timer(ref).timer)] = step;

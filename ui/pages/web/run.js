@@ -30,7 +30,9 @@ function header(data) {
       ]
     : [headline(`No violation in ${timeText(data.end, 1)} of simulated time${limits}`, data.note || limits ? "warn" : "good")];
   const tools = el("div.controls", el("code.command", data.repro));
-  if (data.plan) tools.append(download("save the plan", "run.plan", () => data.plan));
+  // Options such as --ignore are no part of a plan.
+  const origin = `# The run of this plan was: ${data.repro.replace(/[\r\n]/g, " ")}\n`;
+  if (data.plan) tools.append(download("save the plan", "run.plan", () => data.plan + origin));
   tools.append(download("export for Perfetto", "run.trace.json", () => chromeTrace(data)));
   if (violation) tools.append(el("span.faint", `checker ${violation.checker}`));
   return el("header", ...opening, data.note ? el("p.warn", data.note) : "", tools);
