@@ -253,7 +253,8 @@ class Pages(unittest.TestCase):
 
     def test_each_command_on_the_page_of_a_campaign_or_a_comparison_repeats_its_seed(self):
         shutil.copy(FROZEN_CLOCK, self.folder / "a b.plan")
-        (self.folder / "idle.plan").write_text('duration: 2s replicas: 3 clients: 1 fault { kind: TRANSFER process: "r1" at: 1ms }')
+        idle = 'duration: 2s replicas: 3 clients: 1 fault { kind: TRANSFER process: "r1" at: 1ms }'
+        (self.folder / "idle.plan").write_text(idle)
         failing = ["--plan", "a b.plan", "--judge-beliefs"]
         for out, verb, options in (("shard 0", "run", [*failing, "--set", "sync_max=7ms", "--shard", "0/2"]),
                                    ("idle", "run", ["--plan", "idle.plan"]),

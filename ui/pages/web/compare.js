@@ -111,8 +111,9 @@ function subject({ variants, grid }) {
  * @param {CompareData["grid"]} grid @param {ComparedFigure} figure @returns {Difference[]}
  */
 function testedDifferences(grid, figure) {
-  const inColumns = grid.rows.flatMap((_, row) => grid.columns.map((__, column) => differenceInColumn(grid, figure, row, column)));
-  return (grid.rows.length > 1 ? inColumns : figure.differences).flatMap((each) => (each && each.low !== null ? [each] : []));
+  const { rows, columns } = grid;
+  const inColumns = rows.flatMap((_, row) => columns.map((__, column) => differenceInColumn(grid, figure, row, column)));
+  return (rows.length > 1 ? inColumns : figure.differences).flatMap((each) => (each && each.low !== null ? [each] : []));
 }
 
 /**

@@ -26,7 +26,8 @@ function show(data) {
   if (data.page === "explore") showExplore(data);
   if (data.page === "live") showLive();
   if (data.planted_bug) {
-    document.body.prepend(el("p.warn", el("b", `The bug ${data.planted_bug} was planted on purpose.`), " Bramah does not have it."));
+    const planted = el("b", `The bug ${data.planted_bug} was planted on purpose.`);
+    document.body.prepend(el("p.warn", planted, " Bramah does not have it."));
   }
   performance.mark("shown");
   document.body.dataset.shown = data.page;
