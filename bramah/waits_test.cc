@@ -153,7 +153,8 @@ TEST_P(WaitsTest, RetriesSoonInANewSessionAlthoughItBackedOffLongAgo) {
   keeper_.Renew();
   wired_.Pass(absl::Milliseconds(500));
   SetAcls("everyone");
-  EXPECT_EQ(ToldWithin(absl::Seconds(3)), "");
+  wired_.Pass(absl::Seconds(2));
+  EXPECT_EQ(ToldWithin(absl::Seconds(1)), "");
 }
 
 TEST_P(WaitsTest, HearsOfTheLimitOfHandlesAndBacksOff) {

@@ -10,9 +10,7 @@ namespace bramah::sim {
 // A leader may append an entry of its own in any step.
 OriginalChecker::State OriginalChecker::StateOf(const replica::ServerView& view) {
   const LogIndex last = view.role == replica::Role::kLeader ? LogIndex() : view.log->last();
-  const bool is_empty = view.standing == v1::STANDING_LISTENING || view.standing == v1::STANDING_NEVER_FOUND ||
-                        view.standing == v1::STANDING_AWAITS_FOUNDERS || view.standing == v1::STANDING_OTHER_FOUNDERS;
-  return {view.term, view.vote, view.leader, last, is_empty ? v1::STANDING_CLAIMED : view.standing};
+  return {view.term, view.vote, view.leader, last, view.standing};
 }
 
 void OriginalChecker::DeliveredToReplica(const std::string& from, const replica::ServerView& view) {
@@ -29,9 +27,10 @@ void OriginalChecker::DeliveredToClient(Time at, const std::string& from, const 
 }
 
 void OriginalChecker::AfterStep(Time at, ReplicaId replica, const replica::ServerView& view) {
-  const std::optional<State> before = std::exchange(before_, std::nullopt);
+  std::optional<State> before = std::exchange(before_, std::nullopt);
   if (!before.has_value()) return;
   reporter_->Judged("operator.copy");
+  if (view.standing == v1::STANDING_CLAIMED) std::get<v1::Standing>(*before) = view.standing;
   if (*before == StateOf(view)) return;
   reporter_->Report("operator.copy", at, absl::StrCat("r", replica.value(), " is changed by a message of the copy ", from_));
 }
