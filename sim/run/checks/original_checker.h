@@ -16,6 +16,7 @@
 #include <tuple>
 
 #include "core/replica/view.h"
+#include "core/wire/kinds.h"
 #include "sim/check/reporter.h"
 
 namespace bramah::sim {
