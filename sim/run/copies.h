@@ -7,6 +7,7 @@
 
 #include "core/base/time.h"
 #include "sim/disk/disk.h"
+#include "sim/plan/streams.h"
 #include "sim/run/nodes.h"
 #include "sim/world/world.h"
 
