@@ -8,7 +8,7 @@ set -euo pipefail
 unset "${!BRAMAH_@}"
 readonly manual=$PWD/docs/replicas.md unit=$PWD/packaging/bramah@.service example=$PWD/packaging/examples/replica.conf
 # The other user may be unable to enter TEST_TMPDIR.
-work=$(mktemp -d /tmp/bramah-operations.XXXXXX)
+work=$(mktemp -d "${TMPDIR:-/tmp}/bramah-operations.XXXXXX")
 chmod 755 "$work"
 install -D -m 755 "$1" "$work/bin/bramah"
 PATH=$work/bin:$PATH
