@@ -205,6 +205,23 @@ TEST(SilentMember, IsToldOfOnce) {
   EXPECT_EQ(missed(), 1);
 }
 
+TEST(SilentMember, CountsFromItsAdditionIfItHasNeverAnswered) {
+  LoneServer server;
+  server.Run(60 * kSecond);
+  const ConnId conn = server.Connect();
+  v1::Command joins = Question(v1::CHANGE_MEMBERS, server.Create(conn, 1));
+  joins.mutable_change()->mutable_joins()->set_id(2);
+  joins.mutable_change()->mutable_joins()->set_endpoint("elsewhere");
+  ASSERT_EQ(server.Call(conn, joins).outcome().code(), v1::OK);
+  const auto is_missed = [&] {
+    return std::ranges::any_of(server.events(), [](const CoreEvent& event) { return event.kind == CoreEvent::kPeerRefused; });
+  };
+  server.Run(29 * kSecond);
+  EXPECT_FALSE(is_missed());
+  server.Run(2 * kSecond);
+  EXPECT_TRUE(is_missed());
+}
+
 // Its machine is down, which nobody has told the master. If one of the others left, nothing could be decided without it.
 TEST(Members, AreNotGivenUpForOneThatHasFallenSilent) {
   LoneServer server(3);

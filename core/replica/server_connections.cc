@@ -115,7 +115,9 @@ void Server::State::MissMembers(raft::Context& ctx) {
   if (raft.role() != raft::Role::kLeader) return;
   for (const v1::Member& member : raft.configuration().members()) {
     const ReplicaId id(member.id());
-    const Time heard = id == config->self ? ctx.now : raft.HeardFrom(id).value_or(raft.elected_at());
+    const raft::Progress* const progress = raft.progress().Find(id);
+    if (id == config->self || progress == nullptr) continue;
+    const Time heard = raft.HeardFrom(id).value_or(progress->added_at.value_or(raft.elected_at()));
     if (ctx.now - heard > kMissedAfter) ReportRefusal(id, v1::UNAVAILABLE, ctx.out);
   }
 }
