@@ -18,7 +18,7 @@ cell: base wire api lock session zk/store
 storage: base api entry
 raft: base wire api entry storage
 admin: wire api
-replica: base wire api entry storage raft cell admission zk
+replica: base wire api entry storage raft cell admission zk zk/store
 client: base wire api
 proxy: base wire api admission client
 backup: base wire api entry storage raft cell zk/store
