@@ -134,12 +134,14 @@ void CallChecker::ReportLate(CheckerIndex checker, Wait& wait, Duration deadline
 }
 
 // A wait for a lock has no deadline. But only a jeopardy or its own Delete keeps a client from passing a grant on.
+// A Delete that a Close or Poison has given up can still take effect until that call is answered.
 void CallChecker::JudgeGrants(CheckerIndex checker, ProcessId client) {
   const client::ClientView* const view = Of(client).open == 0 ? nullptr : ClientAt(world_, client);
   if (view == nullptr || view->state != client::SessionState::kActive) return;
   bool granted = false;
   for (const client::CallView& call : view->ListCalls()) {
-    if (call.stage == client::CallView::kIssued && call.command->kind() == v1::DELETE) return;
+    const bool may_delete = call.command->kind() == v1::DELETE || !call.command->gives_up().empty();
+    if (call.stage == client::CallView::kIssued && may_delete) return;
     granted = granted || call.stage == client::CallView::kGranted;
   }
   if (!granted) return;
