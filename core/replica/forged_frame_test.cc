@@ -107,6 +107,19 @@ TEST_F(ForgedFrame, ButTheOwnersNextConnectionIsBelieved) {
   EXPECT_EQ(server_.view().applied, applied);
 }
 
+TEST_F(ForgedFrame, ALateCopyOfTheFormerCreationLeavesTheConnectionToItsPresentSession) {
+  const uint64_t present = server_.Create(owner_, kNonce + 1);
+  ASSERT_NE(present, 0u);
+  v1::Command open = CommandOf(v1::OPEN, present, 1, 1);
+  open.set_path("/f");
+  open.set_open_flags(v1::OPEN_READ);
+  ASSERT_EQ(server_.Call(owner_, open).outcome().code(), v1::OK);
+  server_.Send(owner_, LoneServer::CreateOf(kNonce));
+  const LogIndex applied = server_.view().applied;
+  server_.Call(owner_, CommandOf(v1::CLOSE, present, 2, 1));
+  EXPECT_EQ(server_.view().applied, applied.Next());
+}
+
 TEST_F(ForgedFrame, OfAReplicaThatMayOnlyAskForTheStatus) {
   v1::Hello hello = HelloOf(0, 1, kNonce + 1);
   hello.set_role(v1::Hello::ASKER);
