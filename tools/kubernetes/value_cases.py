@@ -198,6 +198,7 @@ class Values(Case):
         cases["deadFor=120"] = cases["deadFor=0s"] = "write it with a unit"
         cases["operators=ops"] = cases["operators={}"] = "operators={ops}"
         cases["zookeeperPort=7000"] = "such as 2181"
+        cases["extraArgs={--listen=0.0.0.0:7100}"] = cases["extraArgs={--metrics,0.0.0.0:9800}"] = "keep that port"
         cases["fullnameOverride=Demo"] = "beginning with a letter"
         for value in ("paused=no", "replicaCount=5", "image.tag=1", "storage=1Gi", "storage.size=5", "extraArgs=--rejoin"):
             cases[value] = re.split("[.=]", value)[0]

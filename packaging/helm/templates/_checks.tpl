@@ -16,6 +16,13 @@
 {{- if has (int .Values.zookeeperPort) (list 7000 9700) }}
 {{- fail "zookeeperPort is a port that the replicas already use; choose another one, such as 2181" }}
 {{- end }}
+{{- range $option, $port := dict "--listen" "7000" "--metrics" "9700" }}
+{{- with regexFind (print $option "[= ]+[^ ]*") (join " " $.Values.extraArgs) }}
+{{- if not (hasSuffix (print ":" $port) .) }}
+{{- fail (printf "extraArgs has '%s', but the chart's service and probes use port %s; keep that port" . $port) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- if .Values.tls }}
 {{- /* A parent chart may create the secrets. Without a cluster, as in `helm template`, even the list of secrets is absent. */}}
 {{- $mustExist := and .Chart.IsRoot (lookup "v1" "Secret" .Release.Namespace "") }}
