@@ -22,11 +22,11 @@ dependencies:
   - cyrus-sasl
   - d3=5
   - krb5
-  - libabseil=20260107
+  - libabseil=20260107  # the newest that the package of Bazel allows; likewise libprotobuf
   - libevent
   - libprotobuf=6.33
   - nlohmann_json
-  - openssl=3
+  - openssl=3  # libevent needs it
   - prometheus-cpp
   - snappy
   - spdlog
