@@ -1,4 +1,6 @@
 // Restrictions through the library: of a tree, and of handles that are open.
+#include <algorithm>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
@@ -83,6 +85,27 @@ TEST_F(LibraryRightsTest, ANodeOutOfReachIsRefusedBeforeAnyChange) {
   EXPECT_EQ(SetTree({.read = "ann"}), "denied_below");
   EXPECT_EQ(ReadAclOf(kTop), "everyone");
   EXPECT_EQ(SetTree({.read = "ann"}, {.skip_denied = true}), "1");
+}
+
+TEST_F(LibraryRightsTest, TheCallerGetsTheNewGenerationOfTheTop) {
+  uint64_t generation = 0;
+  ASSERT_EQ(SetTree({.read = "ann"}, {.new_generation = &generation}), "2");
+  EXPECT_EQ(generation, wired_.Await(ann_.GetStatAsync(kTop)).value().acl_generation);
+}
+
+// The caller may free that memory as soon as it has the result.
+TEST_F(LibraryRightsTest, ACancelledRestrictionDoesNotWriteTheNewGeneration) {
+  const auto is_restricted = [this] {
+    return std::ranges::any_of(wired_.cell().View().nodes, [](const cell::NodeView& node) { return node.acl_write == "ann"; });
+  };
+  uint64_t generation = 0;
+  const Pending<uint64_t> restriction = SetTreeAclAsync(ann_, kTop, {.write = "ann"}, {.new_generation = &generation});
+  wired_.loop().RunUntil(is_restricted, kSecond);
+  ASSERT_TRUE(is_restricted());
+  restriction.Cancel();
+  EXPECT_TRUE(absl::IsCancelled(wired_.Await(restriction).status()));
+  wired_.Settle();
+  EXPECT_EQ(generation, 0U);
 }
 
 TEST_F(LibraryRightsTest, AWithdrawalEndsCachedReadsSubscriptionsAndWaits) {

@@ -26,7 +26,13 @@ class WiredLoop : public Loop {
       : cell_(
             {}, [this](int client, Effects& effects) { Note(client, effects); }, "test") {}
 
-  void Post(std::function<void()> work) override { posted_.push_back(std::move(work)); }
+  void Post(std::function<void()> work) override {
+    posted_.push_back(std::move(work));
+    if (!overtaken_posts_.has_value()) return;
+    const size_t earlier = *std::exchange(overtaken_posts_, std::nullopt);
+    RunUntil([] { return false; }, 100 * kMillisecond);
+    overtaken_posts_ = earlier + 1;
+  }
   Time Now() const override { return cell_.now(); }
   void Count(int /*sessions*/) override {}
   std::unique_ptr<Alarm> MakeAlarm() override { return std::make_unique<WiredAlarm>(*this); }
@@ -50,6 +56,13 @@ class WiredLoop : public Loop {
   // Runs only what is posted.
   void Drain() {
     while (RunFirst(posted_)) continue;
+  }
+  // Runs `caller` like a thread that is much slower than the library's: whatever it posts has its response before Post returns.
+  // Returns how often it posted.
+  size_t Overtake(const std::function<void()>& caller) {
+    overtaken_posts_ = 0;
+    caller();
+    return *std::exchange(overtaken_posts_, std::nullopt);
   }
 
  private:
@@ -164,6 +177,7 @@ class WiredLoop : public Loop {
   std::set<std::string> cut_;
   std::deque<std::function<void()>> told_;
   std::deque<std::function<void()>> posted_;
+  std::optional<size_t> overtaken_posts_;  // It has a value while the caller of Overtake runs.
   std::map<AlarmKey, std::function<void()>> alarms_;
   uint64_t alarms_set_ = 0;
 };

@@ -99,6 +99,15 @@ void InTurn(const std::shared_ptr<SessionLink>& link, CallOrder::Paths paths, Ca
   if (!link->order().Defer(turn, later)) link->Run(later);
 }
 
+// Passes the result of `call` to `step` on the library's thread, and never within this function. Use it if the caller's thread
+// starts a call whose concurrent requests share state: if the result is ready, Pending::Then runs its callback on that thread,
+// which races with the other responses. A session that has no thread gives only errors, and those are passed at once.
+template <class T>
+void Continue(const std::shared_ptr<SessionLink>& link, const Pending<T>& call, typename Pending<T>::Callback step) {
+  const bool has_thread = link != nullptr && !link->loop()->inherited();
+  call.Via(has_thread ? link->threads()->library : nullptr).Then(std::move(step));
+}
+
 // For what has no result but that it was done.
 inline absl::Status Done(const v1::Outcome&) { return absl::OkStatus(); }
 

@@ -164,6 +164,8 @@ TEST_F(LibraryThreadsTest, AChildHoldsNothingOfItsParentAndLeavesItAlone) {
   const int code = InChild([&] {
     if (lock->held() || session->state() != SessionState::kEnded) return 1;
     if (Explain(session->Read("/ls/local/l").status()).word != "inherited" || wait.Get().ok()) return 2;
+    if (Explain(SetTreeAcl(*session, "/ls/local/l", {.read = "nobody"}).status()).word != "inherited") return 3;
+    if (Explain(RemoveTree(*session, "/ls/local/l").status()).word != "inherited") return 4;
     lock.reset();
     session.reset();
     return 0;

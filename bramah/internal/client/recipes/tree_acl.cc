@@ -40,7 +40,7 @@ class TreeAclChange : public std::enable_shared_from_this<TreeAclChange> {
 
   // Whoever may not read the top can still set its names, and is taken to have set them before.
   Pending<uint64_t> Begin() {
-    StatAt(link_, top_).Via(nullptr).Then([self = shared_from_this()](const absl::StatusOr<Stat>& top) {
+    Continue(link_, StatAt(link_, top_), [self = shared_from_this()](const absl::StatusOr<Stat>& top) {
       if (!top.ok() && !absl::IsPermissionDenied(top.status())) return self->promise_.Set(top.status());
       self->former_ = top.ok() ? top->acl : self->names_;
       self->is_leaf_ = top.ok() && !top->directory;
@@ -90,12 +90,12 @@ class TreeAclChange : public std::enable_shared_from_this<TreeAclChange> {
 
   // A directory is listed before its names are set, which may take the right to that.
   void Visit(const std::string& name, const Step& done) {
-    StatAt(link_, name).Via(nullptr).Then([self = shared_from_this(), name, done](const absl::StatusOr<Stat>& node) {
+    Continue(link_, StatAt(link_, name), [self = shared_from_this(), name, done](const absl::StatusOr<Stat>& node) {
       const bool is_blind = name == self->top_ && self->pass_ == 1 && absl::IsPermissionDenied(node.status());
       if (is_blind) return self->Change(name, Stat(), done);
       if (!node.ok()) return done(node.status());
       if (node->children == 0) return self->Change(name, *node, done);
-      ListAt(self->link_, name).Via(nullptr).Then([self, name, node = *node, done](const auto& children) {
+      Continue(self->link_, ListAt(self->link_, name), [self, name, node = *node, done](const auto& children) {
         if (!children.ok()) return done(children.status());
         for (const Entry& child : *children) self->left_.push_back(MemberName(name, child.name));
         self->Change(name, node, done);
@@ -133,18 +133,25 @@ class TreeAclChange : public std::enable_shared_from_this<TreeAclChange> {
     if (pass_ == 0 && (node.acl.change == kAclOfEveryone || !tested_.insert(node.acl.change).second))
       return done(absl::OkStatus());
     const auto self = shared_from_this();
-    OpenAt(link_, name, {.write = false, .change_acl = true}).Via(nullptr).Then([=](absl::StatusOr<Handle> opened) {
+    Continue(link_, OpenAt(link_, name, {.write = false, .change_acl = true}), [=](absl::StatusOr<Handle> opened) {
       if (!opened.ok() || self->pass_ == 0) return done(opened.status());
       const auto handle = std::make_shared<Handle>(*std::move(opened));
-      uint64_t* const set = name == self->top_ ? self->options_.new_generation : nullptr;
-      handle->SetAclAsync(names, {.generation = generation}, set)
-          .Via(nullptr)
-          .Then([self, handle, name, done](const absl::Status& status) {
-            self->changed_in_pass_ = self->changed_in_pass_ || status.ok();
-            if (status.ok() && name != self->top_) ++self->changed_below_;
-            done(status);
-          });
+      const Pending<void> set = handle->SetAclAsync(names, {.generation = generation}, &self->latest_generation_);
+      Continue(self->link_, set, [self, handle, name, done](const absl::Status& status) {
+        if (status.ok()) self->OnChanged(name);
+        done(status);
+      });
     });
+  }
+
+  // The top is changed alone, before all other nodes. After a cancellation the caller's memory may be gone.
+  void OnChanged(const std::string& name) {
+    changed_in_pass_ = true;
+    if (name != top_) {
+      ++changed_below_;
+    } else if (options_.new_generation != nullptr && !promise_.done()) {
+      *options_.new_generation = latest_generation_;
+    }
   }
 
   const std::shared_ptr<SessionLink> link_;
@@ -160,6 +167,7 @@ class TreeAclChange : public std::enable_shared_from_this<TreeAclChange> {
   std::set<std::string> tested_;
   bool changed_in_pass_ = false;
   uint64_t changed_below_ = 0;
+  uint64_t latest_generation_ = 0;  // The ACL generation of the node that was changed last.
 };
 
 }  // namespace

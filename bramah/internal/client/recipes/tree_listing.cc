@@ -31,18 +31,14 @@ class TreeListing : public std::enable_shared_from_this<TreeListing> {
   // `top` is the listing of the top directory.
   Pending<std::vector<Entry>> Begin(const Pending<std::vector<Entry>>& top) {
     promise_.OnCancel([top] { top.Cancel(); });
-    top.Via(nullptr).Then([self = shared_from_this()](Listed children) {
-      children.ok() ? self->Post("", std::move(children)) : self->promise_.Set(children.status());
+    Continue(link_, top, [self = shared_from_this()](const Listed& children) {
+      if (!children.ok()) return self->promise_.Set(children.status());
+      self->OnListed("", children);
     });
     return Pending<std::vector<Entry>>(promise_);
   }
 
  private:
-  // A result that is ready arrives on the thread that asked, and within its call.
-  void Post(const std::string& prefix, Listed children) {
-    link_->Run([self = shared_from_this(), prefix, children = std::move(children)] { self->OnListed(prefix, children); });
-  }
-
   void OnListed(const std::string& prefix, const Listed& children) {
     --in_flight_;
     if (!children.ok() && !absl::IsNotFound(children.status())) promise_.Set(children.status());
@@ -65,9 +61,8 @@ class TreeListing : public std::enable_shared_from_this<TreeListing> {
     const std::string directory = std::move(unlisted_.back());
     unlisted_.pop_back();
     ++in_flight_;
-    ListAt(link_, MemberName(top_, directory), {.stale = stale_})
-        .Via(nullptr)
-        .Then([self = shared_from_this(), directory](Listed children) { self->Post(directory + "/", std::move(children)); });
+    Continue(link_, ListAt(link_, MemberName(top_, directory), {.stale = stale_}),
+             [self = shared_from_this(), directory](const Listed& children) { self->OnListed(directory + "/", children); });
   }
 
   const std::shared_ptr<SessionLink> link_;

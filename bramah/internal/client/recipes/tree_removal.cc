@@ -33,10 +33,10 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
 
   Pending<uint64_t> Begin(const Pending<std::vector<Entry>>& listing) {
     promise_.OnCancel([listing] { listing.Cancel(); });
-    listing.Via(nullptr).Then([self = shared_from_this()](const absl::StatusOr<std::vector<Entry>>& nodes) {
+    Continue(link_, listing, [self = shared_from_this()](const absl::StatusOr<std::vector<Entry>>& nodes) {
       if (!nodes.ok()) return self->promise_.Set(nodes.status());
       self->Divide(*nodes);
-      self->link_->Run([self] { self->Next(); });
+      self->Next();
     });
     return Pending<uint64_t>(promise_);
   }
@@ -71,14 +71,12 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
 
   void Remove(const Group& group) {
     ++in_flight_;
-    const auto ended = [self = shared_from_this(), group](const auto& result) {
-      self->link_->Run([self, group, status = StatusIn(result)] { self->OnRemoved(group, status); });
-    };
-    if (group.size() == 1 && !fence_.has_value()) return RemoveAt(link_, group.front()).Via(nullptr).Then(ended);
+    const auto ended = [self = shared_from_this(), group](const auto& result) { self->OnRemoved(group, StatusIn(result)); };
+    if (group.size() == 1 && !fence_.has_value()) return Continue(link_, RemoveAt(link_, group.front()), ended);
     Batch batch = fence_.value_or(Batch());
     for (const std::string& name : group) batch.Remove(name);
     const std::string others = group.size() == 1 ? "" : " and further nodes";
-    Internal::Commit(batch, link_, absl::StrCat("the removal of ", group.front(), others)).Via(nullptr).Then(ended);
+    Continue(link_, Internal::Commit(batch, link_, absl::StrCat("the removal of ", group.front(), others)), ended);
   }
 
   // Somebody else may have removed a node in between. That fails its whole batch, so the others are tried singly.
