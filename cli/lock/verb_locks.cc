@@ -97,6 +97,7 @@ void AddLocksVerbs(CLI::App& app, Context& context) {
   list->add_option("path", *path, "Only locks at or below this path")->capture_default_str()->type_name("PATH");
   list->footer(
       "FOR is the time since the lock was granted or requested, or the remaining lock-delay. Waiters are in queue order.\n"
+      "That time leaves out outages of the cell.\n"
       "Only locks whose files you may read are listed. Operators see all addresses and process ids, others only their own.");
   list->callback([path, &context] { context.run = [path, &context] { return RunLocksList(context, *path); }; });
 }
