@@ -5,7 +5,7 @@
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/bramah-test.XXXXXX")
 mkdir "$work/running"
-touch "$work"/{passed,failed,skipped,times}
+touch "$work"/{passed,failed,skipped,times,endings}
 stage='' background=()
 
 stop_checks() {
@@ -30,8 +30,8 @@ record_skips() {
 
 # excerpt LOG: its end, without Bazel's progress and the tests that passed.
 excerpt() {
-  grep -avE '^\[[0-9,]+ / [0-9,]+\] |^\[( +RUN | +OK |-+\])|^//.* PASSED in |^ok  |^Note: Google Test filter|^$' "$1" |
-    tail -n 200 | sed 's/^/      /'
+  grep -avE -e '^\[[0-9,]+ / [0-9,]+\] |^(INFO|Loading|Analyzing): |^//.* PASSED in ' \
+    -e '^\[( +RUN | +OK |-+\])|^ok  |^Note: Google Test filter|^$' "$1" | tail -n 200 | sed 's/^/      /'
 }
 
 # cpu_ticks PID: the CPU time of that process and of all children that it has waited for; 0 if there is no such process.
@@ -64,6 +64,7 @@ run_check() {
   else
     record failed "$name: tools/test $stage"
     printf 'FAIL  %-11s %-60s %4d s\n%s\n' "$stage" "$name" $((SECONDS - start)) "$(excerpt "$log")"
+    printf '%s: %s\n%s\n' "$stage" "$name" "$(excerpt "$log" | tail -n 10)" >> "$work/endings"
   fi
   rm -f "$log"
   return "$status"
@@ -113,6 +114,7 @@ summary() {
       }
     }'
   sed 's/^/skipped: /' "$work/skipped"
+  sed 's/^[^ ]/last lines of &/' "$work/endings"  # The end of a long log may be all that its reader gets.
   sed 's/^/failed: /' "$work/failed"
   echo "$(wc -l < "$work/passed") passed, $(wc -l < "$work/failed") failed, $(wc -l < "$work/skipped") skipped"
   [ ! -s "$work/failed" ]

@@ -70,6 +70,9 @@ stub tools/rules 0 < /dev/null
 stub tools/features 1 <<< 'a row has no test'
 counts "1 passed, 1 failed, 0 skipped" features rules
 shows 'a row has no test'
+said=${said#*== summary}
+shows '^last lines of features: '
+shows '^ +a row has no test$'
 printf '%s\n' '#!/bin/sh' 'kill -KILL $PPID' > tools/features
 counts "1 passed, 1 failed, 0 skipped" features rules
 
