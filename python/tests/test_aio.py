@@ -1,5 +1,7 @@
 """What the interface for asyncio adds: cancellation, and one queue for each event loop."""
 import asyncio
+import contextlib
+import gc
 import os
 
 import bramah.aio
@@ -157,13 +159,19 @@ def test_mistakes_of_form_name_their_remedy(top):
     run(body)
 
 
-def test_a_closed_event_loop_leaves_no_descriptor(top):
-    async def body(session):
-        await session.list(top)
+def test_a_closed_event_loop_leaves_no_descriptor(session, top):
+    async def body(other):
+        await other.list(top)
 
     def eventfds():
-        return sum("eventfd" in os.path.realpath(entry) for entry in os.scandir("/proc/self/fd"))
+        session.stat(top)  # The library's thread keeps a loop's descriptor while it wakes that loop.
+        count = 0
+        for number in os.listdir("/proc/self/fd"):
+            with contextlib.suppress(FileNotFoundError):  # That thread may still close the socket of a closed session.
+                count += "eventfd" in os.readlink(f"/proc/self/fd/{number}")
+        return count
 
+    gc.collect()  # Otherwise the garbage of an earlier test may lower the second count.
     before = eventfds()
     for _ in range(5):
         run(body)
