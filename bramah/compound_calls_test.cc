@@ -1,6 +1,7 @@
 // Calls whose number of requests grows with their input: which thread takes their steps.
 #include <cstddef>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -30,7 +31,10 @@ class CompoundScene {
 
   template <class T>
   void Start(Pending<T> call) {
-    call.Then([this](const auto& result) { status = StatusIn(result); });
+    call.Then([this](auto result) {
+      status = StatusIn(result);
+      kept = std::make_shared<decltype(result)>(std::move(result));
+    });
   }
 
   WiredLibrary wired;
@@ -39,22 +43,24 @@ class CompoundScene {
   std::string sequencer = wired.Await(lock.SequencerAsync()).value();
   std::string missing = "/ls/local/new";  // It lacks `size` parents.
   std::optional<absl::Status> status;     // The result of the call.
+  std::shared_ptr<void> kept;             // Its value. Dropping a lock would post its release.
 };
 
 struct CompoundCall {
   std::string name;
+  size_t posts;  // What the caller's thread may post: the first request, and a hand-over for each call that this one consists of.
   std::function<void(CompoundScene&)> start;
 };
 
 std::vector<CompoundCall> CompoundCalls() {
   return {
-      {"SetTreeAcl", [](CompoundScene& s) { s.Start(SetTreeAclAsync(s.session, s.kTop, {.write = "nobody"})); }},
-      {"ListTree", [](CompoundScene& s) { s.Start(ListTree(s.session, s.kTop)); }},
-      {"RemoveTree", [](CompoundScene& s) { s.Start(RemoveTreeAsync(s.session, s.kTop)); }},
-      {"RemoveTreeIfHeld", [](CompoundScene& s) { s.Start(RemoveTreeIfHeldAsync(s.session, s.kTop, s.sequencer)); }},
-      {"MakeDirectories", [](CompoundScene& s) { s.Start(MakeDirectoriesAsync(s.session, s.missing)); }},
-      {"Write", [](CompoundScene& s) { s.Start(s.session.WriteAsync(s.missing, "", {.parents = true})); }},
-      {"Acquire", [](CompoundScene& s) { s.Start(s.session.AcquireAsync(s.missing, {.parents = true})); }},
+      {"SetTreeAcl", 2, [](CompoundScene& s) { s.Start(SetTreeAclAsync(s.session, s.kTop, {.write = "nobody"})); }},
+      {"ListTree", 2, [](CompoundScene& s) { s.Start(ListTree(s.session, s.kTop)); }},
+      {"RemoveTree", 3, [](CompoundScene& s) { s.Start(RemoveTreeAsync(s.session, s.kTop)); }},
+      {"RemoveTreeIfHeld", 3, [](CompoundScene& s) { s.Start(RemoveTreeIfHeldAsync(s.session, s.kTop, s.sequencer)); }},
+      {"MakeDirectories", 1, [](CompoundScene& s) { s.Start(MakeDirectoriesAsync(s.session, s.missing)); }},
+      {"Write", 1, [](CompoundScene& s) { s.Start(s.session.WriteAsync(s.missing, "", {.parents = true})); }},
+      {"Acquire", 1, [](CompoundScene& s) { s.Start(s.session.AcquireAsync(s.missing, {.parents = true})); }},
   };
 }
 
@@ -62,13 +68,9 @@ std::vector<CompoundCall> CompoundCalls() {
 TEST(CompoundCallsTest, LeaveTheirStepsToTheLibrarysThreadEvenIfResultsAreReadyAtOnce) {
   for (const CompoundCall& call : CompoundCalls()) {
     SCOPED_TRACE(call.name);
-    const auto posts_of_caller = [&call](int size) {
-      CompoundScene scene(size);
-      const size_t posts = scene.wired.loop().Overtake([&] { call.start(scene); });
-      EXPECT_EQ(scene.status, absl::OkStatus());
-      return posts;
-    };
-    EXPECT_EQ(posts_of_caller(4), posts_of_caller(1));
+    CompoundScene scene(4);
+    EXPECT_EQ(scene.wired.loop().Overtake([&] { call.start(scene); }), call.posts);
+    EXPECT_EQ(scene.status, absl::OkStatus());
   }
 }
 
