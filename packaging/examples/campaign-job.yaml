@@ -17,6 +17,6 @@ spec:
       volumes: [{name: results, persistentVolumeClaim: {claimName: results}}]
       containers:
         - name: shard
-          image: localhost/bramah:0.7
+          image: localhost/bramah:0.8
           args: [sim, run, --seeds=0..30, --jobs=1, --out=/results/run, "--shard=$(JOB_COMPLETION_INDEX)/3"]
           volumeMounts: [{name: results, mountPath: /results}]

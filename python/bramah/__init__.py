@@ -20,7 +20,7 @@ __all__ = [
     "WrongType", "aio",
 ]
 
-__version__ = "0.7"
+__version__ = "0.8"
 
 # Tracebacks and help() show the public names.
 for _name in __all__[:-1]:
