@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "CLI/CLI.hpp"
 #include "ui/terminal/context.h"
 
 namespace bramah::cli {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "CLI/CLI.hpp"
 #include "core/base/problem.h"
 #include "ui/terminal/context.h"
 

@@ -2,6 +2,7 @@
 #ifndef BRAMAH_CLI_VERBS_H_
 #define BRAMAH_CLI_VERBS_H_
 
+#include "CLI/CLI.hpp"
 #include "ui/terminal/context.h"
 
 namespace bramah::cli {

@@ -2,6 +2,7 @@
 
 #include <string_view>
 
+#include "CLI/CLI.hpp"
 #include "bramah/cells.h"
 #include "bramah/explanation.h"
 #include "bramah/internal/client/leave_at_once.h"

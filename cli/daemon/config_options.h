@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "CLI/CLI.hpp"
 #include "cli/daemon/config_text.h"
 #include "ui/terminal/context.h"
 

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "CLI/CLI.hpp"
 #include "cli/daemon/daemon_log.h"
 #include "ui/terminal/context.h"
 

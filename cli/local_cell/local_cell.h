@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "CLI/CLI.hpp"
 #include "core/base/time.h"
 #include "nlohmann/json.hpp"
 #include "ui/terminal/context.h"

@@ -5,6 +5,7 @@
 #include <ctime>
 #include <utility>
 
+#include "CLI/CLI.hpp"
 #include "bramah/explanation.h"
 #include "cli/lock/watchdog.h"
 #include "core/base/problem.h"

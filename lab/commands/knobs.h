@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "CLI/CLI.hpp"
 #include "absl/status/statusor.h"
 #include "sim/plan/overrides.h"
 #include "ui/terminal/context.h"

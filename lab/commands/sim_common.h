@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "CLI/CLI.hpp"
 #include "bramah/internal/version/planted_bug.h"
 #include "nlohmann/json.hpp"
 #include "sim/plan/overrides.h"

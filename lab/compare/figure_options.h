@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 
+#include "CLI/CLI.hpp"
 #include "CLI/App.hpp"
 #include "ui/terminal/context.h"
 

@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "CLI/CLI.hpp"
 #include "absl/strings/str_replace.h"
 #include "net_real/base/words.h"
 #include "ui/terminal/json_text.h"

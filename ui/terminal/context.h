@@ -8,11 +8,16 @@
 #include <string>
 #include <vector>
 
-#include "CLI/CLI.hpp"
 #include "core/base/time.h"
 #include "net_real/base/failure.h"
 #include "net_real/tls/tls_directory.h"
 #include "ui/terminal/text.h"
+
+// Only declared, because the load generator uses Context and would spend seconds on compiling CLI11.
+namespace CLI {
+class App;
+class Option;
+}  // namespace CLI
 
 namespace bramah {
 class Cells;

@@ -2,6 +2,7 @@
 #ifndef BRAMAH_LAB_COMMANDS_EXPLORE_VERB_EXPLORE_H_
 #define BRAMAH_LAB_COMMANDS_EXPLORE_VERB_EXPLORE_H_
 
+#include "CLI/CLI.hpp"
 #include "ui/terminal/context.h"
 
 namespace bramah::lab {
