@@ -99,9 +99,8 @@ Duration VacancyTime(const World& world) {
 }
 
 // The client goes through its list twice. Behind a load balancer, so many tries all miss the master once in a million times.
-Duration SearchTime(const World& world, ProcessId client) {
+Duration SearchTime(const World& world, ProcessId client, const client::ClientConfig& config) {
   const v1::Plan& plan = world.plan();
-  const client::ClientConfig config = MakeClientConfig(plan, client - world.replicas() + 1);
   const Duration one_try = config.retry_max + 2 * RoundTripOf(world, client, config.stall) + plan.cpu().accept_ns();
   const auto servers =
       static_cast<int64_t>(config.endpoints.size() + config.proxies.size() + (plan.seed_list() ? plan.replicas() : 0));
@@ -124,8 +123,8 @@ Duration SettlingTime(const v1::Plan& plan) {
 // The client gives up a server that does not serve it after five stall times, and then searches. The rate limiter adds up
 // to a second.
 Duration FindMasterTime(const World& world, ProcessId client) {
-  const Duration stall = MakeClientConfig(world.plan(), client - world.replicas() + 1).stall;
-  return 5 * stall + SearchTime(world, client) + (LimitsOf(world.plan()).request_rate > 0 ? kSecond : 0);
+  const client::ClientConfig config = MakeClientConfig(world.plan(), client - world.replicas() + 1);
+  return 5 * config.stall + SearchTime(world, client, config) + (LimitsOf(world.plan()).request_rate > 0 ? kSecond : 0);
 }
 
 // The client leaves a silent server within its timeout. Then it tries each endpoint in turn, for up to as long, and pauses.
