@@ -33,8 +33,10 @@ inline ExternalCertificate IssueExternally(const std::string& name, const Extern
   X509_gmtime_adj(X509_getm_notBefore(certificate), -std::chrono::seconds(std::chrono::days(30)).count());
   X509_gmtime_adj(X509_getm_notAfter(certificate), end.count());
   X509_set_pubkey(certificate, made.key.get());
-  X509_NAME_add_entry_by_NID(X509_get_subject_name(certificate), NID_commonName, MBSTRING_ASC,
-                             reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0);
+  const OpensslPtr<X509_NAME, X509_NAME_free> subject(X509_NAME_new());
+  X509_NAME_add_entry_by_NID(subject.get(), NID_commonName, MBSTRING_ASC, reinterpret_cast<const unsigned char*>(name.c_str()),
+                             -1, -1, 0);
+  X509_set_subject_name(certificate, subject.get());
   X509_set_issuer_name(certificate, X509_get_subject_name(signer.certificate.get()));
   for (const auto& [kind, value] : extensions) {
     const OpensslPtr<X509_EXTENSION, X509_EXTENSION_free> extension(X509V3_EXT_nconf_nid(nullptr, nullptr, kind, value.c_str()));

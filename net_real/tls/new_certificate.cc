@@ -68,10 +68,11 @@ bool AddExtensions(X509* certificate, X509* issuer, const std::vector<Extension>
 // Two CAs of one cell have different names, so that people can tell which one has issued a certificate.
 bool NameAuthority(X509* certificate) {
   const std::string name = "bramah CA " + SerialOf(certificate).substr(0, 8);
-  X509_NAME* subject = X509_get_subject_name(certificate);
-  return X509_NAME_add_entry_by_NID(subject, NID_commonName, MBSTRING_ASC, reinterpret_cast<const unsigned char*>(name.c_str()),
-                                    -1, -1, 0) == 1 &&
-         X509_set_issuer_name(certificate, subject) == 1;
+  const OpensslPtr<X509_NAME, X509_NAME_free> subject(X509_NAME_new());
+  return subject != nullptr &&
+         X509_NAME_add_entry_by_NID(subject.get(), NID_commonName, MBSTRING_ASC,
+                                    reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0) == 1 &&
+         X509_set_subject_name(certificate, subject.get()) == 1 && X509_set_issuer_name(certificate, subject.get()) == 1;
 }
 
 }  // namespace
