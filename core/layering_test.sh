@@ -15,6 +15,7 @@ admission: base wire api
 zk: base wire api admission zk/store
 zk/import: base zk zk/store
 cell: base wire api lock session zk/store
+cell/model: base api session cell
 storage: base api entry
 raft: base wire api entry storage
 admin: wire api
@@ -38,7 +39,9 @@ strangers() {
     }
     $2 == "->" {
       gsub(/"/, "")
+      if ($1 ~ /^\/\/tools\/cc:/ && $3 !~ /^\/\/(core\/|tools\/cc:.*[.]unit$)/) print $1, $2, $3
       if ($1 !~ /^\/\/core\//) next
+      if ($1 ~ /_code$/ && $3 ~ /^\/\/tools\/cc:/) next  # its object code, in a unit that the line above keeps within the core
       if ($3 ~ /^@system\/\/:(absl|protobuf|xxhash)$/) next
       if (!((package($1), package($3)) in allowed)) print $1, $2, $3
     }' "$1"
@@ -48,9 +51,10 @@ sample=$TEST_TMPDIR/sample
 printf '  "%s" -> "%s"\n' \
   //core/raft:raft //core/storage:storage //core/raft:raft //core/raft:view //core/raft:raft @system//:absl \
   //core/storage:storage //core/raft:view //core/raft:raft //corepart:x //core/client:client //core/cell:view \
-  //core/cell:cell //core/cell/testing:steps //core/api:api //sim/base:base //core/base:base @system//:asio > "$sample"
+  //core/cell:cell //core/cell/testing:steps //core/api:api //sim/base:base //core/base:base @system//:asio \
+  //core/api:api_code //tools/cc:shared //tools/cc:shared //core/api:api_object //tools/cc:shared //sim/app:app_object > "$sample"
 if [ "$(strangers "$sample" | cut -d' ' -f3 | paste -sd' ' -)" != \
-  "//core/raft:view //corepart:x //core/cell:view //core/cell/testing:steps //sim/base:base @system//:asio" ]; then
+  "//core/raft:view //corepart:x //core/cell:view //core/cell/testing:steps //sim/base:base @system//:asio //sim/app:app_object" ]; then
   echo "this test would not notice a stranger"
   exit 1
 fi

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A top-level folder uses only those below it, and the client libraries link nothing of the simulator or the command line.
-# usage: layers_test.sh GRAPH
+# A top-level folder uses only those below it, and the client libraries link nothing of the server, the simulator or the
+# command line. usage: layers_test.sh GRAPH
 set -euo pipefail
 
 # From the bottom up. Folders on one line do not use each other.
@@ -30,6 +30,7 @@ too_much_in_clients() {
     function visit(target,  targets, i) {
       if (seen[target]++) return
       if (target ~ /^\/\/(sim|ui|services|lab|cli)[\/:]/) print target
+      if (target ~ /^\/\/core\// && target !~ /^\/\/core\/(api|base|client|wire):/) print target
       for (i = split(uses[target], targets, " "); i > 0; i--) visit(targets[i])
     }
     { uses[$1] = uses[$1] " " $3 }
@@ -40,9 +41,10 @@ sample=$TEST_TMPDIR/sample
 printf '"%s" -> "%s"\n' \
   //cli:cli //lab/commands:commands //bramah:simulation //lab/commands:commands //lab/service:service //lab/campaign:campaign \
   //services/dns:dns //lab/programs:programs //sim/run:run //net_real/base:base //bramah:c //bramah:client \
-  //bramah:client //tools/cc:shared //tools/cc:shared //ui/pages:pages //bramah:c //sim/plan:plan > "$sample"
+  //bramah:client //tools/cc:shared //tools/cc:shared //ui/pages:pages //bramah:c //sim/plan:plan \
+  //tools/cc:shared //core/api:api //tools/cc:shared //core/lock:lock > "$sample"
 if [ "$(edges_against_layers "$sample" | cut -d' ' -f1 | paste -sd' ')" != "//services/dns:dns //sim/run:run" ] ||
-  [ "$(too_much_in_clients "$sample" | paste -sd' ')" != "//sim/plan:plan //ui/pages:pages" ]; then
+  [ "$(too_much_in_clients "$sample" | paste -sd' ')" != "//core/lock:lock //sim/plan:plan //ui/pages:pages" ]; then
   echo "this test would not notice a wrong dependency"
   exit 1
 fi

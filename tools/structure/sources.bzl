@@ -5,6 +5,7 @@ An aspect walks the dependencies, so a new package is covered without being name
 
 load("//tools/cc:defs.bzl", "write_unit")
 
+# `archives` has pairs: an archive, and a target whose sources are in it.
 _Product = provider(fields = ["sources", "archives"])
 
 def _in_folders(label, folders):
@@ -37,7 +38,10 @@ def _product_impl(target, ctx):
                 sources += [f for f in source.files.to_list() if f.is_source]
     if mine:
         sources += [f for f in getattr(ctx.rule.files, "data", []) if f.extension == "proto"]
-        archives = _archives(target)
+
+        # The dependencies of a shared translation unit are its members.
+        members = [dep.label for dep in ctx.rule.attr.deps] if target.label.package == "tools/cc" else [target.label]
+        archives = [(archive, member) for archive in _archives(target) for member in members]
     deps = [dep[_Product] for dep in getattr(ctx.rule.attr, "deps", []) if _Product in dep]
     return [_Product(
         sources = depset(sources, transitive = [dep.sources for dep in deps]),
@@ -46,16 +50,18 @@ def _product_impl(target, ctx):
 
 _product = aspect(implementation = _product_impl, attr_aspects = ["deps"])
 
-def _files(ctx, field):
-    files = depset(transitive = [getattr(dep[_Product], field) for dep in ctx.attr.deps]).to_list()
-    kept = [f for f in files if _in_folders(f.owner, ctx.attr.folders)]
-    return [DefaultInfo(files = depset(kept), runfiles = ctx.runfiles(files = kept))]
+def _sources_of(targets):
+    return depset(transitive = [target[_Product].sources for target in targets]).to_list()
+
+def _provide(ctx, files):
+    return [DefaultInfo(files = depset(files), runfiles = ctx.runfiles(files = files))]
 
 def _sources_impl(ctx):
-    return _files(ctx, "sources")
+    return _provide(ctx, [file for file in _sources_of(ctx.attr.deps) if _in_folders(file.owner, ctx.attr.folders)])
 
 def _archives_impl(ctx):
-    return _files(ctx, "archives")
+    pairs = depset(transitive = [dep[_Product].archives for dep in ctx.attr.deps]).to_list()
+    return _provide(ctx, [archive for archive, member in pairs if _in_folders(member, ctx.attr.folders)])
 
 _attrs = {
     "deps": attr.label_list(aspects = [_product]),
@@ -65,11 +71,8 @@ _attrs = {
 # The source files, headers and protos below `deps` that lie in `folders`.
 sources_below = rule(implementation = _sources_impl, attrs = _attrs)
 
-# The static libraries below `deps` that are made in `folders`.
+# The static libraries below `deps` that have sources in `folders`, also in a shared translation unit.
 archives_below = rule(implementation = _archives_impl, attrs = _attrs)
-
-def _sources_of(targets):
-    return depset(transitive = [target[_Product].sources for target in targets]).to_list()
 
 def _unity_impl(ctx):
     excluded = {f: True for f in _sources_of(ctx.attr.without)}

@@ -4,6 +4,7 @@
 # Judged are direct references of our own objects: Abseil and Protocol Buffers use clocks and mutexes inside. C symbols must be on
 # the list below; C++ symbols are refused by exact name or by class and namespace. allowed_in OBJECT names the exceptions.
 set -euo pipefail
+shopt -s extglob
 
 # What a pure computation needs of the C library, the compiler's run time and xxHash.
 c_allowed='^(mem(cpy|move|set|cmp|chr)|__mem(cpy|move|set)_chk|str(len|cmp|ncmp|chr)|malloc|calloc|free|abort|bcmp'
@@ -25,8 +26,8 @@ undefined() {
 # Exceptions, each with a reason.
 allowed_in() {
   case "$1 $2" in
-    base.*' fprintf' | base.*' __fprintf_chk' | base.*' fwrite' | base.*' stderr') return 0 ;;  # a failed check says so and aborts
-    base.*' __cpu_model') return 0 ;;  # chooses between two ways to compute the same CRC32C
+    core_shared.*' '@(fprintf|__fprintf_chk|fwrite|stderr)) return 0 ;;  # a failed check says so and aborts
+    core_shared.*' __cpu_model') return 0 ;;  # chooses between two ways to compute the same CRC32C
     wire.*' __once_proxy' | wire.*' pthread_once') return 0 ;;  # descriptors of Protocol Buffers find their types at first use
   esac
   return 1

@@ -9,7 +9,7 @@ namespace {
 
 constexpr Duration kGranted = 300 * kMillisecond;
 
-TEST(CacheLease, CountsFromTheQuestion) {
+TEST(ClientCacheLease, CountsFromTheQuestion) {
   CacheLease lease;
   lease.Asked(1'000, 1, 5'000);
   lease.Answered(1, kGranted, 0, 2'000);
@@ -18,7 +18,7 @@ TEST(CacheLease, CountsFromTheQuestion) {
 }
 
 // [L7] Whatever the two clocks do within their bound, the client stops before the master's authority ends.
-TEST(CacheLease, EndsBeforeTheAuthorityOfWhoGrantedIt) {
+TEST(ClientCacheLease, EndsBeforeTheAuthorityOfWhoGrantedIt) {
   constexpr int64_t kRho = 1'000;
   for (uint64_t i = 0; i < 1'000; ++i) {
     const Duration flight = Between(Draw(7, 1, i, 0), 0, kSecond);
@@ -33,7 +33,7 @@ TEST(CacheLease, EndsBeforeTheAuthorityOfWhoGrantedIt) {
   }
 }
 
-TEST(CacheLease, ARefusalChangesNothingButWhenToAskAgain) {
+TEST(ClientCacheLease, ARefusalChangesNothingButWhenToAskAgain) {
   CacheLease lease;
   lease.Asked(1'000, 1, 5'000);
   EXPECT_EQ(lease.ask_at(), 5'000);
@@ -42,7 +42,7 @@ TEST(CacheLease, ARefusalChangesNothingButWhenToAskAgain) {
   EXPECT_EQ(lease.end(), INT64_MIN);
 }
 
-TEST(CacheLease, OnlyTheAnswerToTheLatestQuestionCounts) {
+TEST(ClientCacheLease, OnlyTheAnswerToTheLatestQuestionCounts) {
   CacheLease lease;
   lease.Answered(0, kGranted, 0, 0);
   lease.Asked(1'000, 1, 0);
@@ -54,7 +54,7 @@ TEST(CacheLease, OnlyTheAnswerToTheLatestQuestionCounts) {
   EXPECT_EQ(lease.end(), 2'000 + kGranted);
 }
 
-TEST(CacheLease, WhatIsNoGrantIsIgnored) {
+TEST(ClientCacheLease, WhatIsNoGrantIsIgnored) {
   CacheLease lease;
   lease.Asked(1'000, 1, 0);
   lease.Answered(1, -1, 0, 0);
@@ -63,7 +63,7 @@ TEST(CacheLease, WhatIsNoGrantIsIgnored) {
   EXPECT_EQ(lease.end(), INT64_MIN);
 }
 
-TEST(CacheLease, AnAnswerNeverTakesBackWhatWasGranted) {
+TEST(ClientCacheLease, AnAnswerNeverTakesBackWhatWasGranted) {
   CacheLease lease;
   lease.Asked(1'000, 1, 0);
   lease.Answered(1, kGranted, 0, 0);

@@ -40,9 +40,9 @@ class BeliefCheckerTest : public testing::Test {
   std::map<uint32_t, std::vector<HeldLock>> held_;
 };
 
-class LyingClocksTest : public BeliefCheckerTest {
+class BeliefsUnderLyingClocksTest : public BeliefCheckerTest {
  protected:
-  LyingClocksTest() { reporter_.Grant(Excuse::kClockBeyondBound, Subject::Cell(), 0); }
+  BeliefsUnderLyingClocksTest() { reporter_.Grant(Excuse::kClockBeyondBound, Subject::Cell(), 0); }
 };
 
 TEST_F(BeliefCheckerTest, AcceptsAHandOver) {
@@ -154,7 +154,7 @@ TEST_F(BeliefCheckerTest, AGenerationThatFalls) {
   EXPECT_EQ(WitnessText(reporter_), "100: c1 holds generation 20");
 }
 
-TEST_F(LyingClocksTest, TwoBelieversAreExpectedButGenerationsStayUnique) {
+TEST_F(BeliefsUnderLyingClocksTest, TwoBelieversAreExpectedButGenerationsStayUnique) {
   Hold(1, 10);
   Step(100, 1, 1'000);
   Hold(2, 20);
