@@ -31,3 +31,11 @@ eval "$line"
 ./report | grep '^locked, fence [1-9]'
 [ "$("$bramah" cat /ls/local/report-state)" = "written" ] || fail "the fenced write is missing"
 "$bramah" lock --try /ls/local/report -- true || fail "the program has exited without releasing its lock"
+
+echo "== the library allocates as the program does"
+gcc -c report.c $(pkg-config --cflags bramah-c)
+g++ report.o "$source/packaging/testing/own_new.cc" $(pkg-config --libs bramah-c) -o with_own_new
+gcc -fsanitize=address report.o $(pkg-config --libs bramah-c) -o sanitized
+for program in with_own_new sanitized; do
+  ASAN_OPTIONS=detect_leaks=0 "./$program" | grep '^locked, fence [1-9]' || fail "the program $program does not finish"
+done
