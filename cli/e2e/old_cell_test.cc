@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <fstream>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -125,8 +126,10 @@ class OldReleaseTest : public OldDataTest, public testing::WithParamInterface<st
     CellTest::SetUp();
     const std::string data = StoredData("releases/" + GetParam());
     expected_ = nlohmann::json::parse(std::ifstream(data + "/expected.json"));
-    environment_ = {{"BRAMAH_ENDPOINTS", absl::StrReplaceAll(Members(), {{"1=", ""}, {"2=", ""}, {"3=", ""}})},
-                    {"BRAMAH_TIMEOUT", "60s"}};
+    endpoints_ = absl::StrSplit(Members(), absl::ByAnyChar(",="));
+    std::string endpoints;
+    for (const auto& [id, endpoint] : endpoints_) endpoints += (endpoints.empty() ? "" : ",") + endpoint;
+    environment_ = {{"BRAMAH_ENDPOINTS", endpoints}, {"BRAMAH_TIMEOUT", "60s"}};
     UnpackStored(data + "/files.tar.xz", scratch_);
   }
 
@@ -187,6 +190,7 @@ class OldReleaseTest : public OldDataTest, public testing::WithParamInterface<st
   }
 
   nlohmann::json expected_;
+  std::map<std::string, std::string> endpoints_;  // by member
   std::vector<std::unique_ptr<Background>> servers_;
 };
 
@@ -203,7 +207,7 @@ TEST_P(OldReleaseTest, ServersFindEveryLockAndNodeAsItWas) {
 // old entry differently, even in a field that no command shows, their digests would differ and a replica would halt.
 TEST_P(OldReleaseTest, TheLogLeadsToTheStateOfTheSnapshot) {
   constexpr uint64_t kComparedAt = 512;  // the first multiple of Comparison::kEvery beyond the stored logs
-  for (const int id : {1, 2, 3}) StartReplica(id, Members());
+  for (const auto& [id, endpoint] : endpoints_) StartReplica(std::stoi(id), Members());
   ASSERT_NO_FATAL_FAILURE(WaitUntilAllApplied(1));
   ASSERT_TRUE(WaitFor([&] { return Run({"locks", "list"}).code == 0; }));  // The cell has enabled its features.
   ASSERT_EQ(CountApplied(kComparedAt), 0);
@@ -222,7 +226,7 @@ TEST_P(OldReleaseTest, TheBackupRestoresTheNodesThatItHad) {
   environment_["BRAMAH_ENDPOINTS"] = endpoint;
   const Finished restored = Run({"-o", "json", "snapshot", "restore", backup, "--dir", scratch_ + "/cell/r9", "--id", "9",
                                  "--listen", endpoint, "--at-once"});
-  ASSERT_NO_FATAL_FAILURE(ExpectFields(restored, {{"incarnation", 2}}));
+  ASSERT_NO_FATAL_FAILURE(ExpectFields(restored, {{"incarnation", GetParam().ends_with("-restored") ? 3 : 2}}));
   StartReplica(9, "9=" + endpoint);
   nlohmann::json saved;
   for (const auto& [line, answer] : expected_.at("nodes").items()) {
@@ -251,9 +255,10 @@ std::string NameOfRelease(const testing::TestParamInfo<std::string>& info) {
   return absl::StrReplaceAll(info.param, {{".", "_"}, {"-", "_"}});
 }
 
-INSTANTIATE_TEST_SUITE_P(Releases, OldReleaseTest, testing::Values("0.3", "0.4", "0.5", "0.6", "0.6-two-of-three"),
+INSTANTIATE_TEST_SUITE_P(Releases, OldReleaseTest,
+                         testing::Values("0.3", "0.4", "0.5", "0.6", "0.6-two-of-three", "0.7", "0.7-moved", "0.7-restored"),
                          NameOfRelease);
-INSTANTIATE_TEST_SUITE_P(Releases, OldSimulationTest, testing::Values("0.3", "0.4", "0.5", "0.6"), NameOfRelease);
+INSTANTIATE_TEST_SUITE_P(Releases, OldSimulationTest, testing::Values("0.3", "0.4", "0.5", "0.6", "0.7"), NameOfRelease);
 
 }  // namespace
 }  // namespace bramah::cli

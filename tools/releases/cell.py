@@ -31,9 +31,9 @@ def wait_for(what: str, condition: Callable[[], Any]) -> Any:
 class Cell:
     """`ports` has three for the members and three for ZooKeeper's clients. The end of its block kills all processes."""
 
-    def __init__(self, ports: list[int], *options: str) -> None:
-        self.endpoints = {member: f"127.0.0.1:{ports[member - 1]}" for member in (1, 2, 3)}
-        self.zookeeper = {member: f"127.0.0.1:{ports[member + 2]}" for member in (1, 2, 3)}
+    def __init__(self, ports: list[int], *options: str, ids: tuple[int, int, int] = (1, 2, 3)) -> None:
+        self.endpoints = {member: f"127.0.0.1:{port}" for member, port in zip(ids, ports)}
+        self.zookeeper = {member: f"127.0.0.1:{port}" for member, port in zip(ids, ports[3:])}
         self.members = ",".join(f"{member}={endpoint}" for member, endpoint in self.endpoints.items())
         self.replicas: dict[int, subprocess.Popen[bytes]] = {}
         self._options = options
@@ -41,7 +41,7 @@ class Cell:
         # The user's own cell, certificate and output format must not reach this one.
         self._environment = {name: value for name, value in os.environ.items() if not name.startswith("BRAMAH_")}
         self._environment["BRAMAH_ENDPOINTS"] = ",".join(self.endpoints.values())
-        Path("cell").mkdir()
+        Path("cell").mkdir(exist_ok=True)
 
     def __enter__(self) -> "Cell":
         return self
@@ -59,10 +59,11 @@ class Cell:
         self._processes.append(process)
         return process
 
-    def start_replica(self, program: str, member: int) -> None:
+    def start_replica(self, program: str, member: int, *membership: str) -> None:
+        """The options in `membership` replace the list of all members."""
         self.replicas[member] = self.start(
             f"r{member}", program, "server", "--cell", "demo", "--id", str(member), "--dir", f"cell/r{member}",
-            "--members", self.members, "--zookeeper", self.zookeeper[member], *self._options)
+            *(membership or ("--members", self.members)), "--zookeeper", self.zookeeper[member], *self._options)
 
     def start_holder(self, name: str, program: str, *arguments: str) -> subprocess.Popen[bytes]:
         """Starts `bramah lock`, whose command writes NAME.sequencer and runs until the standard input is closed."""

@@ -3,6 +3,7 @@ import argparse
 import contextlib
 import json
 import logging
+import shutil
 import subprocess
 import tempfile
 from datetime import datetime, timedelta
@@ -15,8 +16,10 @@ from kazoo.security import make_acl
 
 # Below the range from which the kernel chooses, so no connection of the test can take one.
 PORTS = list(range(21301, 21307))
-# The test reads the stored locks before their sessions expire.
-OPTIONS = ["--lease", "60s"]
+FORMER_PORTS = list(range(21311, 21317))  # before a move or a restore
+# The test reads the stored locks before their sessions expire. A ZooKeeper session of ten minutes selects the newest encoding of
+# the state. The first nodes are written before the third member starts.
+OPTIONS = ["--lease", "60s", "--zookeeper-timeout-max", "10m", "--found-with", "majority"]
 STAT = ("directory instance content_generation content_length checksum child_count acl_generation acl_read acl_write acl_change "
         "lock_generation lock_permits").split()
 TOTALS = "verdict version seeds seeds_run events simulated_seconds suite_hash".split()
@@ -34,7 +37,12 @@ def write_nodes(cell: Cell, program: str, part: str) -> None:
                  "put {}/count 40", "add {}/count 2", "lock --permits 3 {}/pool -- true", "put {}/gone soon"):
         cell.run(program, *line.format(top).split())
     cell.run(program, "batch", text=f"if {top}/count is 42\nrm {top}/gone\nadd {top}/count 1\n")
-    cell.start_holder(part, program, f"{top}/held")
+    hold_lock(cell, program, part)
+
+
+def hold_lock(cell: Cell, program: str, part: str) -> None:
+    Path(f"{part}.sequencer").unlink(missing_ok=True)
+    cell.start_holder(part, program, f"/ls/local/{part}/held")
     sequencer_of(part)
 
 
@@ -56,7 +64,7 @@ def read_nodes(cell: Cell, program: str, path: str) -> Answers:
 
 
 def read_znodes(client: Any, path: str) -> Answers:
-    """Kazoo reads them, because the first releases lack `bramah znode`."""
+    """Kazoo reads them, so that they do not depend on `bramah znode`."""
     def time(milliseconds: int) -> str:
         return (datetime(1970, 1, 1) + timedelta(milliseconds=milliseconds)).isoformat("T", "milliseconds") + "Z"
 
@@ -73,35 +81,73 @@ def read_znodes(client: Any, path: str) -> Answers:
     return answers
 
 
-def record_cell(program: str, with_third: bool) -> dict[str, Any]:
-    # From 0.4 on, a session with such a timeout selects the newest encoding of the state.
-    extras = ["--zookeeper-timeout-max", "10m"]
-    server_help = subprocess.check_output([program, "server", "--help"], text=True)
-    with Cell(PORTS, *OPTIONS, *(extras if extras[0] in server_help else [])) as cell:
-        for member in 1, 2:
-            cell.start_replica(program, member)
-        for part in "acl", "early", "snap", "tail":
-            cell.run(program, "create", "--dir", f"/ls/local/{part}")
-        cell.run(program, "put", "/ls/local/acl/team", "ann bob")
-        write_nodes(cell, program, "early")
-        client = KazooClient(cell.zookeeper[1], timeout=600)
-        if with_third:
-            cell.start_replica(program, 3)
-            wait_for("the cell enables its features", lambda: cell.attempt(program, "locks", "list").returncode == 0)
-            client.start()
-            write_znodes(client, "snap")
-        write_nodes(cell, program, "snap")
-        cell.run(program, "snapshot", "save", "backup.snap")
-        write_nodes(cell, program, "tail")
-        nodes = read_nodes(cell, program, "/ls/local")
-        locks = {f"check {sequencer_of(part)}": {"valid": True} for part in ("early", "snap", "tail")}
-        if with_third:
-            write_znodes(client, "tail")
-            nodes |= read_znodes(client, "/snap") | read_znodes(client, "/tail")
-        for member in cell.replicas:
-            cell.wait_until_caught_up(program, member)
-    client.stop()  # The cell is dead by now, so the session stays in it.
+def begin_cell(cell: Cell, program: str, with_third: bool = True) -> None:
+    for member in 1, 2:
+        cell.start_replica(program, member)
+    for part in "acl", "early", "snap", "tail":
+        cell.run(program, "create", "--dir", f"/ls/local/{part}")
+    cell.run(program, "put", "/ls/local/acl/team", "ann bob")
+    write_nodes(cell, program, "early")
+    if with_third:
+        cell.start_replica(program, 3)
+        cell.wait_until_caught_up(program, 3)
+
+
+def finish_cell(cell: Cell, program: str, client: Any) -> dict[str, Any]:
+    """Returns what the test expects. `client` is for the ZooKeeper port, and is used if all members run."""
+    with_znodes = len(cell.replicas) == 3
+    if with_znodes:
+        wait_for("the cell enables its features", lambda: cell.attempt(program, "locks", "list").returncode == 0)
+        client.start()
+        write_znodes(client, "snap")
+    write_nodes(cell, program, "snap")
+    cell.run(program, "snapshot", "save", "backup.snap")
+    write_nodes(cell, program, "tail")
+    nodes = read_nodes(cell, program, "/ls/local")
+    locks = {f"check {sequencer_of(part)}": {"valid": True} for part in ("early", "snap", "tail")}
+    if with_znodes:
+        write_znodes(client, "tail")
+        nodes |= read_znodes(client, "/snap") | read_znodes(client, "/tail")
+    for member in cell.replicas:
+        cell.wait_until_caught_up(program, member)
     return {"members": cell.members, "started": list(cell.replicas), "locks": locks, "nodes": nodes}
+
+
+def move(cell: Cell, program: str) -> None:
+    with Cell(FORMER_PORTS, *OPTIONS) as former:
+        begin_cell(former, program)
+    for member in cell.endpoints:
+        cell.start_replica(program, member)
+
+
+def restore(cell: Cell, program: str) -> None:
+    with Cell(FORMER_PORTS, *OPTIONS) as former:
+        begin_cell(former, program)
+        former.run(program, "snapshot", "save", "former.snap")
+    for member in former.replicas:
+        shutil.rmtree(f"cell/r{member}")
+    (first, endpoint), *others = cell.endpoints.items()
+    cell.run(program, "snapshot", "restore", "former.snap", "--id", str(first), "--dir", f"cell/r{first}", "--listen", endpoint,
+             "--at-once")
+    cell.start_replica(program, first, "--members", f"{first}={endpoint}")
+    for member, listen in others:
+        cell.start_replica(program, member, "--listen", listen, "--join", endpoint)
+        wait_for(f"replica {member} joins", lambda: cell.attempt(program, "members", "add", f"{member}={listen}").returncode == 0)
+    hold_lock(cell, program, "early")  # No lock outlives a restore.
+
+
+def record_cell(program: str, history: str | None) -> dict[str, Any]:
+    with Cell(PORTS, *OPTIONS, ids=(4, 5, 6) if history == "restored" else (1, 2, 3)) as cell:
+        if history == "moved":
+            move(cell, program)
+        elif history == "restored":
+            restore(cell, program)
+        else:
+            begin_cell(cell, program, with_third=history != "two-of-three")
+        client = KazooClient(cell.zookeeper[min(cell.replicas)], timeout=600)
+        expected = finish_cell(cell, program, client)
+    client.stop()  # The cell is dead by now, so the session stays in it.
+    return expected
 
 
 def record_simulations(program: str) -> Answers:
@@ -128,14 +174,15 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", type=Path, help="the `bramah` of the release")
     parser.add_argument("folder", type=Path, help="where the files go")
-    parser.add_argument("--two-of-three", action="store_true", help="never start the third member, and run no simulations")
+    parser.add_argument("--history", choices=["two-of-three", "moved", "restored"],
+                        help="record a cell with such a past, and no simulations")
     options = parser.parse_args()
     program, folder = str(options.program.resolve()), options.folder.resolve()
     logging.getLogger("kazoo").setLevel(logging.CRITICAL)  # It loses its connection when the cell is killed.
     folder.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory() as work, contextlib.chdir(work):
-        expected, files = record_cell(program, not options.two_of_three), ["cell", "backup.snap"]
-        if not options.two_of_three:
+        expected, files = record_cell(program, options.history), ["cell", "backup.snap"]
+        if not options.history:
             expected["simulations"] = record_simulations(program)
             files += ["saved.plan", "campaign"]
         subprocess.run(["tar", "-c", "-I", "xz -9e", "-f", folder / "files.tar.xz", *files], check=True)

@@ -61,19 +61,15 @@ class Upgrade:
             self.stop(member)
             self.start_upgraded(member)
             if member == master and remaining:
-                self.lead_former_replicas(member, remaining)
+                self.lead_former_replicas(member)
 
     def stop(self, member: int) -> None:
         self.cell.replicas[member].terminate()
         require(self.cell.replicas[member].wait(PATIENCE) == 0, f"replica {member} stops cleanly")
 
-    def lead_former_replicas(self, member: int, others: list[int]) -> None:
+    def lead_former_replicas(self, member: int) -> None:
         """Makes the upgraded member the master again, which the order of the restarts alone may never do."""
-        if len(others) > 1:
-            self.cell.run(self.former, "members", "transfer", str(member))
-        else:  # A master of 0.6 refuses that command while a member has never run, but hands its role over when it stops.
-            self.stop(others[0])
-            self.cell.start_replica(self.former, others[0])
+        self.cell.run(self.former, "members", "transfer", str(member))
         self.let_replicas_compare()
         self.require_held()
 
@@ -134,7 +130,7 @@ def passes(former: str, current: str, started: list[int], master_first: bool) ->
     name = f"{len(started)} of 3 members, the master {'first' if master_first else 'last'}"
     with contextlib.ExitStack() as stack:
         stack.enter_context(contextlib.chdir(stack.enter_context(tempfile.TemporaryDirectory(prefix="bramah-upgrade."))))
-        cell = stack.enter_context(Cell([reserve_port(stack) for _ in range(6)]))
+        cell = stack.enter_context(Cell([reserve_port(stack) for _ in range(6)], "--found-with", "majority"))
         try:
             Upgrade(cell, former, current, started).run(master_first)
         except Failure as failure:
