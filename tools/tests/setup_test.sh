@@ -20,7 +20,7 @@ expect() {
 
 echo VERSION_CODENAME=noble > os-release
 expect 0 'is present' 'a program own-tool' 'b header own.h' 'c bazel only/in/debian'
-expect 1 'missing: absent-tool absent.h; create' 'a program absent-tool' 'b header absent.h' 'c header own.h'
+expect 1 'missing: absent-tool absent.h; run ' 'a program absent-tool' 'b header absent.h' 'c header own.h'
 expect 1 'missing: cores' 'a program cores'  # a function of tools/lib.sh, as bazel is, and no program
 expect 0 'absent.h is missing; what needs it is left out' 'a header absent.h optional'
 echo VERSION_CODENAME=bookworm > os-release
@@ -33,3 +33,8 @@ CONDA_PREFIX=$PWD expect 1 'missing: absent.h' 'a header absent.h'
 
 expect 0 'done' 'present program own-tool' 'needed header absent.h' 'wanted header absent.h optional'
 grep -x 'install .*--no-install-recommends needed wanted' apt.log
+printf '#!/bin/sh\nexit 100\n' > bin/apt-get
+expect 1 'run as root: apt-get update && apt-get install needed' 'needed header absent.h'
+printf '#!/bin/sh\necho v18.1.0\n' > bin/node
+chmod +x bin/node
+expect 1 'micromamba create -n node -c conda-forge nodejs=26' 'node release 26'
