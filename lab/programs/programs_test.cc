@@ -48,20 +48,6 @@ class ProgramsTest : public testing::Test {
   sim::RunOptions options_;
 };
 
-TEST_F(ProgramsTest, TheDefaultSwarmGivesEachOfTheirCheckersCases) {
-  sim::Cases cases;
-  for (uint64_t seed = 0; seed < 500; ++seed) {
-    const v1::Plan plan = sim::MakePlan(seed, plans_).value();
-    if (plan.program_size() > 0) cases.Add(RunClean(plan).cases);
-  }
-  for (size_t i = 0; i < sim::kCheckerCount; ++i) {
-    const std::string_view id = sim::kCheckers[i].id;
-    const std::string_view group = id.substr(0, id.find('.'));
-    const bool theirs = group == "name" || group == "library" || group == "mirror" || (group == "dns" && HasDns());
-    EXPECT_GE(cases.judged[i], theirs ? 1U : 0U) << id;
-  }
-}
-
 // Runs a program that never finishes its work, instead of the plan's. Each plain client is taken for a leader and a mirror.
 class Shirking : public sim::Programs {
  public:

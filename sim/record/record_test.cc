@@ -15,6 +15,7 @@
 #include "sim/record/call_recorder.h"
 #include "sim/record/focus.h"
 #include "sim/record/recording_json.h"
+#include "sim/record/testing/recorded_runs.h"
 #include "sim/trace/service_call.h"
 #include "sim/world/world.h"
 
@@ -44,37 +45,6 @@ std::string ReasonsOf(const Focus& focus) {
   std::string text;
   for (const StoryLine& line : focus.reasons) text += line.text + "\n";
   return text;
-}
-
-v1::Plan ShortSwarmPlan(uint64_t seed) {
-  PlanOptions options;
-  options.duration = 15 * kSecond;
-  return MakePlan(seed, options).value();
-}
-
-// Of exclusive beliefs in one permit of one lock.
-int OverlappingBeliefs(const Recording& recording) {
-  int overlaps = 0;
-  for (const RecordedBelief& a : recording.beliefs) {
-    for (const RecordedBelief& b : recording.beliefs) {
-      const bool conflict = &a < &b && a.path == b.path && a.permit == b.permit && !a.shared && !b.shared;
-      overlaps += conflict && a.from < b.to && b.from < a.to ? 1 : 0;
-    }
-  }
-  return overlaps;
-}
-
-TEST(RecordTest, ChangesNoTraceHashAndShowsOneBelieverInCorrectRuns) {
-  size_t beliefs = 0;
-  for (uint64_t seed = 0; seed < 12; ++seed) {
-    const v1::Plan plan = ShortSwarmPlan(seed);
-    const Recording recording = RecordRun(plan, {});
-    EXPECT_EQ(recording.result.trace_hash, RunPlan(plan).trace_hash) << seed;
-    if (recording.result.excuses.undetectable_mistakes > 0) continue;  // a forked cell has two holders
-    EXPECT_EQ(OverlappingBeliefs(recording), 0) << seed;
-    beliefs += recording.beliefs.size();
-  }
-  EXPECT_GT(beliefs, 50U);
 }
 
 TEST(RecordTest, TheLanesOfAProcessNameItsRegion) {

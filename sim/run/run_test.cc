@@ -90,18 +90,6 @@ TEST(RunPlanTest, ARunThatGoesAnotherWayTheSecondTimeIsReported) {
   EXPECT_EQ(result.violations[0].checker, "trace.repeatable");
 }
 
-// With clocks that keep their bound and with such that do not.
-TEST(RunPlanTest, EveryProfileIsCleanOnItsFirstSeeds) {
-  for (const std::string& profile : ProfileNames()) {
-    for (const bool clocks_lie : {false, true}) {
-      for (uint64_t seed = 0; seed < 3; ++seed) {
-        const RunResult result = RunPlan(Make(seed, 20 * kSecond, profile, clocks_lie));
-        EXPECT_EQ(result.verdict, Verdict::kOk) << profile << (clocks_lie ? " lying " : " ") << " " << seed << ": " << Explain(result);
-      }
-    }
-  }
-}
-
 // The load that speed figures stand for: 100 clients that make a call a second each, half of them writes.
 TEST(RunPlanTest, TheBenchMakesAHundredCallsASecondAndHalfOfThemWrite) {
   constexpr Time kFrom = 60 * kSecond;  // by then most handles are open

@@ -40,7 +40,7 @@ def parse_arguments() -> argparse.Namespace:
     mode.add_argument("--check", nargs="?", const=MUTANTS, type=Path, metavar="DIR",
                       help="only check that all patches, or those in DIR, apply together")
     mode.add_argument("--list", action="store_true", help="only print the ids")
-    mode.add_argument("--due", action="store_true", help="only print the two ids that CI hunts at this commit")
+    mode.add_argument("--due", action="store_true", help="only print the two ids that `tools/test hunt` takes at this commit")
     return parser.parse_intermixed_args()
 
 

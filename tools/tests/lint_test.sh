@@ -60,6 +60,29 @@ if tools/lint bad.py > /dev/null; then fail "an unused import was accepted"; fi
 rm bad.cc bad bad.py
 said=$(tools/lint 2>&1) || fail "good files were refused: $said"
 
+# A C++ file is left out only if it has been as it is, and under the same checks, for 60 commits.
+commit() { git -c user.name=test -c user.email=test@localhost commit -q --allow-empty -m "$1"; }
+finds() { ! said=$(tools/lint "${@:2}" 2>&1) && grep -q "^$1:2:" <<< "$said"; }
+cp old.cc settled.cc
+git add .
+for number in {1..60}; do commit "$number"; done
+finds settled.cc || fail "a short history was not checked whole: $said"
+commit 61
+said=$(tools/lint 2>&1) || fail "a settled file was read: $said"
+finds settled.cc --all || fail "--all left a settled file out: $said"
+while read -r found change; do
+  eval "$change"
+  finds "$found" || fail "$found was left out after '$change': $said"
+  git add . && commit "$change"
+  finds "$found" || fail "$found was left out after the commit of '$change': $said"
+  git reset -q --hard HEAD~
+done << 'END'
+new.cc      cp old.cc new.cc
+settled.cc  echo >> settled.cc
+settled.cc  echo '# changed' >> .clang-tidy
+old.cc      sed -i /old.cc/d tools/lint_exempt.txt
+END
+
 rm old.cc
 if said=$(tools/lint 2>&1); then fail "the list may name what does not exist"; fi
 grep -qF old.cc <<< "$said" || fail "the missing file was not named: $said"
