@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "asio/executor_work_guard.hpp"
 #include "asio/io_context.hpp"
 #include "asio/ip/tcp.hpp"
 #include "gtest/gtest.h"
@@ -73,7 +74,8 @@ class RealCell : public testing::Test {
     const Time deadline = Now() + kDeadline;
     while (!done()) {
       if (Now() >= deadline) return false;
-      io_.restart();  // it stops when it has nothing to do
+      const auto work = asio::make_work_guard(io_);  // An idle loop would return at once, and `done` would take a whole core.
+      io_.restart();
       io_.run_for(std::chrono::milliseconds(20));
     }
     return true;
