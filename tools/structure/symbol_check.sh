@@ -11,6 +11,10 @@ c_allowed='^(mem(cpy|move|set|cmp|chr)|__mem(cpy|move|set)_chk|str(len|cmp|ncmp|
 c_allowed+='|XXH3_64bits[A-Za-z_]*|XXH64|_Unwind_Resume|__gxx_personality_v0|__cxa_[a-z_]+|__dso_handle|__stack_chk_fail'
 c_allowed+='|_GLOBAL_OFFSET_TABLE_|__tls_get_addr|__(asan|ubsan|lsan|sanitizer|tsan)_[A-Za-z0-9_]+|__clang_call_terminate|__udivti3|__umodti3)$'
 
+# The simulator also converts between numbers and text, and uses shared_ptr and the descriptors of Protocol Buffers.
+sim_allowed='^((__isoc23_)?strto(d|ll|ul|ull)|snprintf|__snprintf_chk|__errno_location|localeconv|std::locale::~?locale'
+sim_allowed+='|__divti3|__popcountdi2|__dynamic_cast|__libc_single_threaded|__once_proxy|pthread_once)$'
+
 cxx_banned='^(std::(chrono|filesystem|this_thread|random_device|thread|jthread|mutex|recursive_mutex|timed_mutex|shared_mutex'
 cxx_banned+='|condition_variable|__future_base|_V2::condition_variable|__detail::_Random)|std::__basic_future'
 cxx_banned+='|std::_Hash_bytes|std::__detail::_Prime_rehash_policy'
@@ -28,7 +32,7 @@ allowed_in() {
   case "$1 $2" in
     core_shared.*' '@(fprintf|__fprintf_chk|fwrite|stderr)) return 0 ;;  # a failed check says so and aborts
     core_shared.*' __cpu_model') return 0 ;;  # chooses between two ways to compute the same CRC32C
-    wire.*' __once_proxy' | wire.*' pthread_once') return 0 ;;  # descriptors of Protocol Buffers find their types at first use
+    @(core_shared|wire).*' '@(__once_proxy|pthread_once)) return 0 ;;  # descriptors of Protocol Buffers find their types lazily
   esac
   return 1
 }
@@ -42,6 +46,7 @@ for file in "$@"; do
     else
       [[ $symbol =~ $c_allowed ]] && continue
     fi
+    [[ $file == @(sim/*|tools/cc/libsim_*) && $symbol =~ $sim_allowed ]] && continue
     allowed_in "$object" "$symbol" && continue
     echo "$file($object): refers to $symbol"
     bad=1
