@@ -6,9 +6,9 @@ fail() { echo "FAILED: $*" >&2; exit 1; }
 for library in "$@"; do
   imported=$(nm --dynamic --undefined-only --demangle "$library")
   # Behind each is a state of the process: the heap, the terminate handler, the exceptions in flight, the locale, error categories.
-  for function in 'operator new(' 'operator delete(' 'std::terminate(' __cxa_throw __cxa_begin_catch 'std::locale::locale(' \
-    'std::_V2::generic_category('; do
-    grep -qF " U $function" <<< "$imported" || fail "$library has a $function of its own"
+  for function in 'operator new(' 'operator delete(' 'std::terminate(' __cxa_throw __cxa_begin_catch 'std::locale::classic(' \
+    'std::_V2::system_category('; do
+    grep -qF " U $function" <<< "$imported" || fail "$library does not import $function"
   done
   for newest in GLIBCXX_3.4.30 CXXABI_1.3.13 GCC_12.0.0; do
     needed=$(grep -oE "@${newest%_*}_[0-9.]+" <<< "$imported" | cut -c 2- | sort -V | tail -n 1)
