@@ -2,13 +2,14 @@
 .PHONY: help setup build debug install deb archive image wheel demo papers picture test test-all test-kubernetes fuzz mutants bench bench-core bench-peers features sizes
 
 help:
-	@echo 'make demo [PROGRAM=bramah] build, or take that program, then a short tour: simulate, catch a planted bug, run a real cell'
+	@echo 'make demo                  build, then a short tour: simulate, catch a planted bug, run a real cell'
+	@echo 'make demo PROGRAM=bramah   the same tour with an installed program, without a build'
 	@echo 'make build [BOLT=1]        build bin/bramah; BOLT=1 also optimises its code layout after linking'
 	@echo 'make debug                 build bin/bramah-debug, whose core can be debugged: sim replay --break STEP'
 	@echo 'make test                  the tests, the commands in the manual, the demo, the cited rules'
 	@echo 'make papers                reproduce the figures of the papers: a CSV and an SVG for each in bin/papers'
 	@echo '.ci/run                    make test, then lint, the long tests, 1000 seeds, Python, a browser, ASan, trace hashes'
-	@echo 'make test-all              all of that, plus TSan, fuzzing, ZooKeeper clients, the tutorial, packages, other compilers and systems, and more'
+	@echo 'make test-all              all of that, plus TSan, fuzzing, ZooKeeper, the tutorial, packages, other compilers and more'
 	@echo 'make install               install the program and the C++ and C libraries under PREFIX (/usr/local); honours DESTDIR'
 	@echo 'make deb                   build Debian packages of them, and of the Python package: bin/*.deb'
 	@echo 'make wheel                 build the Python package with all that it needs: bin/*.whl'

@@ -52,9 +52,9 @@ printf '  "%s" -> "%s"\n' \
   //core/raft:raft //core/storage:storage //core/raft:raft //core/raft:view //core/raft:raft @system//:absl \
   //core/storage:storage //core/raft:view //core/raft:raft //corepart:x //core/client:client //core/cell:view \
   //core/cell:cell //core/cell/testing:steps //core/api:api //sim/base:base //core/base:base @system//:asio \
-  //core/api:api_code //tools/cc:shared //tools/cc:shared //core/api:api_object //tools/cc:shared //sim/app:app_object > "$sample"
+  //core/api:api_code //tools/cc:shared //tools/cc:shared //core/api:api //tools/cc:shared //sim/app:app > "$sample"
 if [ "$(strangers "$sample" | cut -d' ' -f3 | paste -sd' ' -)" != \
-  "//core/raft:view //corepart:x //core/cell:view //core/cell/testing:steps //sim/base:base @system//:asio //sim/app:app_object" ]; then
+  "//core/raft:view //corepart:x //core/cell:view //core/cell/testing:steps //sim/base:base @system//:asio //sim/app:app" ]; then
   echo "this test would not notice a stranger"
   exit 1
 fi
