@@ -28,9 +28,9 @@ ends() {
 
 ends 0 'tour of bin/bramah bin' 16.2 none cat 0
 ends 0 'tour of bin/bramah bin' 16.2 installed cat 0
-ends 0 'tour of bramah bin' none installed absent 0
-ends 0 'tour of bramah bin' 12.2 installed cat 0
-ends 0 'tour of /opt/bramah bin' 16.2 installed cat 0 /opt/bramah
+ends 0 'tour of bramah' none installed absent 0
+ends 0 'tour of bramah' 12.2 installed cat 0
+ends 0 'tour of /opt/bramah' 16.2 installed cat 0 /opt/bramah
 ends 1 'setup: g++ is missing, *micromamba create*' none none cat 0
 ends 1 'setup: g++ is 12.2, *micromamba create*' 12.2 none cat 0
 ends 1 'setup: missing: absent; *micromamba create*' 16.2 none absent 0
