@@ -36,6 +36,25 @@ for scope in local global; do
   done
 done
 
+echo "== an older compiler is refused"
+printf '#%s\n' 'include <version>' 'undef _GLIBCXX_RELEASE' 'define _GLIBCXX_RELEASE 12' 'include <bramah/simulation.h>' > older.cc
+! g++ -E older.cc $(pkg-config --cflags bramah-simulation) > /dev/null 2> refusal || fail "GCC 12 is accepted"
+grep 'need GCC 16' refusal
+
+echo "== a second copy leaks nothing"
+echo 'int main(void) { return 0; }' |
+  gcc -fsanitize=address -x c - -Wl,--no-as-needed $(pkg-config --libs bramah-c bramah-shared) -o two_copies
+./two_copies
+
+echo "== CMake tells which dependency is missing, and goes on if Bramah is optional"
+mkdir optional
+# shellcheck disable=SC2016  # CMake expands them
+printf '%s\n' 'cmake_minimum_required(VERSION 4.4)' 'project(optional NONE)' 'find_package(bramah QUIET)' \
+  'message("found: ${bramah_FOUND}; ${bramah_NOT_FOUND_MESSAGE}")' > optional/CMakeLists.txt
+cmake -S optional -B optional/with "-Dbramah_ROOT=$root" 2>&1 | grep '^found: 1'
+PKG_CONFIG_LIBDIR=/nonexistent cmake -S optional -B optional/without "-Dbramah_ROOT=$root" &> configured
+grep '^found: 0; .*absl_status' configured
+
 echo "== a simulated service"
 g++ -std=c++20 "$source/examples/fenced_document/simulation.cc" $(pkg-config --cflags --libs bramah-simulation) -o simulation
 ./simulation run --seeds 0..40 > swept || true

@@ -30,6 +30,13 @@ void PrefixTypeNames(const std::string& prefix, protobuf::RepeatedPtrField<proto
   }
 }
 
+// Never freed, because the registry points to it for the life of the process. It is one block, which a leak checker can reach.
+const char* LastingCopy(const std::string& text) {
+  char* const copy = new char[text.size() + 1]();
+  text.copy(copy, text.size());
+  return copy;
+}
+
 void TakeFreeNames(DescriptorTable& table) {
   std::string prefix;
   int copy = 1;
@@ -43,12 +50,10 @@ void TakeFreeNames(DescriptorTable& table) {
   file.set_package(prefix + "." + file.package());
   PrefixTypeNames(prefix, *file.mutable_message_type());
 
-  // Never freed: the registry points to both for the life of the process.
-  const auto* const name = new std::string(file.name());
-  const auto* const encoded = new std::string(file.SerializeAsString());
-  table.filename = name->c_str();
-  table.descriptor = encoded->data();
-  table.size = static_cast<int>(encoded->size());
+  const std::string encoded = file.SerializeAsString();
+  table.filename = LastingCopy(file.name());
+  table.descriptor = LastingCopy(encoded);
+  table.size = static_cast<int>(encoded.size());
 }
 
 }  // namespace
