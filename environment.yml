@@ -4,7 +4,7 @@ channels:
   - conda-forge
 dependencies:
   # tools
-  - bazel=7.7
+  - bazel=7.7  # 8.7 does not resolve, and 9 downloads its C++ rules
   - binutils
   - esbuild
   - git
@@ -12,7 +12,7 @@ dependencies:
   - jq
   - lld
   - make
-  - openjdk=21  # later ones print warnings about Bazel
+  - openjdk=25
   - pkg-config
   - python
   - xz

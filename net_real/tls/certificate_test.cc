@@ -49,8 +49,9 @@ TEST(CertificateTest, SerialNumbersAreWholeBytesInUpperCase) {
 TEST(CertificateTest, TimesThatNoClockShowsAreTheLastOnes) {
   const X509Ptr certificate(X509_new());
   const auto end = [&certificate](const char* text) {
-    ASN1_STRING_set(X509_getm_notAfter(certificate.get()), text, -1);
-    X509_getm_notAfter(certificate.get())->type = V_ASN1_GENERALIZEDTIME;
+    const OpensslPtr<ASN1_TIME, ASN1_TIME_free> time(ASN1_GENERALIZEDTIME_new());
+    ASN1_STRING_set(time.get(), text, -1);
+    X509_set1_notAfter(certificate.get(), time.get());
     return EndOf(certificate.get());
   };
   EXPECT_EQ(end("20010909014640Z"), system_clock::from_time_t(1'000'000'000));
