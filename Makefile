@@ -76,7 +76,8 @@ test:
 	@tools/test
 
 test-all: setup
-	@tools/setup tools/bolt_packages.txt packaging/packages.txt tools/slurm/packages.txt tools/systems/packages.txt tools/zookeeper/packages.txt
+	@tools/setup tools/bolt_packages.txt packaging/packages.txt packaging/test_packages.txt
+	@tools/setup tools/slurm/packages.txt tools/systems/packages.txt tools/zookeeper/packages.txt
 	@tools/test all
 
 fuzz: setup

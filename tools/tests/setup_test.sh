@@ -38,3 +38,4 @@ expect 1 'run as root: apt-get update && apt-get install needed' 'needed header 
 printf '#!/bin/sh\necho v18.1.0\n' > bin/node
 chmod +x bin/node
 expect 1 'micromamba create -n node -c conda-forge nodejs=26' 'node release 26'
+expect 1 'micromamba create -n cmake -c conda-forge cmake=99' 'cmake release 99'
