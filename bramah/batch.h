@@ -64,9 +64,10 @@ class Batch {
   Batch& Write(std::string_view path, std::string_view contents, const WriteOptions& options = {});
   // Adds `delta` to the decimal integer in a file. The batch fails if the sum is outside `bounds`.
   Batch& Add(std::string_view path, int64_t delta, const Bounds& bounds = {});
-  // Removes a file or an empty directory.
-  Batch& Remove(std::string_view path);
+  // Removes a file or an empty directory, as Session::Remove does. A hold that IfHeld names does not prevent that.
+  Batch& Remove(std::string_view path, const RemoveOptions& options = {});
   // Write, add to or remove the handle's node. They never create a node, or affect a newer node with the same path.
+  // Like Handle::Remove, the last one removes the node whoever holds its lock.
   Batch& Write(const Handle& handle, std::string_view contents, const WriteOptions& options = {});
   Batch& Add(const Handle& handle, int64_t delta, const Bounds& bounds = {});
   Batch& Remove(const Handle& handle);

@@ -258,6 +258,11 @@ struct WriteOptions {
   bool* created = nullptr;
 };
 
+struct RemoveOptions {
+  // Removes a node even if another session holds its lock, which that session then loses.
+  bool force = false;
+};
+
 // A lock's holder: the address that it published with Lead or Lock::Write, and its fencing token.
 struct Leader {
   std::string address;
@@ -384,13 +389,14 @@ class Session {
   absl::StatusOr<std::vector<LockInfo>> ListLocks(std::string_view path);
   Pending<std::vector<LockInfo>> ListLocksAsync(std::string_view path);
 
-  // Removes a file or an empty directory. Returns kNotFound if it does not exist, and kFailedPrecondition if it has children. If
-  // a session holds its lock, even this one, the path cannot be locked until that session's lease and lock-delay have passed.
-  absl::Status Remove(std::string_view path);
-  Pending<void> RemoveAsync(std::string_view path);
+  // Removes a file or an empty directory. Returns kNotFound if it does not exist, and kFailedPrecondition if it has children or
+  // another session holds its lock. If the lock of a removed node was held, even by this session, the path cannot be locked until
+  // the holder's lease and lock-delay have passed.
+  absl::Status Remove(std::string_view path, const RemoveOptions& options = {});
+  Pending<void> RemoveAsync(std::string_view path, const RemoveOptions& options = {});
   // Removes a file if it has this generation. Returns kAborted if it has another.
-  absl::Status RemoveIf(std::string_view path, uint64_t generation);
-  Pending<void> RemoveIfAsync(std::string_view path, uint64_t generation);
+  absl::Status RemoveIf(std::string_view path, uint64_t generation, const RemoveOptions& options = {});
+  Pending<void> RemoveIfAsync(std::string_view path, uint64_t generation, const RemoveOptions& options = {});
 
   // Checks a sequencer from Lock::Sequencer [Chubby §2.4]. Returns OK if the lock is still held as it states,
   // kFailedPrecondition if not, and kInvalidArgument if the sequencer is malformed or forged.

@@ -89,7 +89,7 @@ TEST_F(SessionTest, AReadDoesNotWaitForAChangeOfAnotherNode) {
   Put("/f", "one");
   const Lock lock = wired_.Await(bob_.AcquireAsync("/ls/local/held")).value();
   wired_.loop().Cut("bob", true);
-  ann_.RemoveAsync("/ls/local/held");
+  ann_.RemoveAsync("/ls/local/held", {.force = true});
   const absl::Duration before = wired_.Now();
   EXPECT_EQ(Read(ann_, "/f"), "one");
   EXPECT_LT(wired_.Now() - before, absl::Milliseconds(1));
@@ -178,7 +178,7 @@ TEST_F(SessionTest, ALeaseOutOfRangeIsRefused) {
 TEST_F(SessionTest, ANameStaysClosedAfterARemovalThroughAFailoverAndThenForItsLockDelay) {
   const Lock lock = wired_.Await(ann_.AcquireAsync("/ls/local/l", {.lock_delay = absl::Seconds(5)})).value();
   const absl::Duration promised = wired_.Now() + lock.certain_for();
-  ASSERT_TRUE(wired_.Await(bob_.RemoveAsync("/ls/local/l")).ok());
+  ASSERT_TRUE(wired_.Await(bob_.RemoveAsync("/ls/local/l", {.force = true})).ok());
   EXPECT_FALSE(lock.held());
   wired_.loop().cell().Restart();
   EXPECT_TRUE(wired_.Await(bob_.AcquireAsync("/ls/local/l", kForEver)).ok());
@@ -218,7 +218,7 @@ TEST_F(SessionTest, ALockThatAFailedRemovalHasRevokedIsGivenBackAfterItsCertainT
     Handle handle = wired_.Await(Handle::OpenAsync(ann_, path, {.create = Create::kMust, .directory = true})).value();
     const Lock lock = wired_.Await(by_handle ? handle.AcquireAsync() : ann_.AcquireAsync(path)).value();
     wired_.loop().Cut("ann", true);
-    Pending<void> removal = bob_.RemoveAsync(path);
+    Pending<void> removal = bob_.RemoveAsync(path, {.force = true});
     ASSERT_TRUE(wired_.Await(bob_.WriteAsync(path + "/child", "")).ok());
     const absl::Duration promised = wired_.Now() + lock.certain_for();
     wired_.loop().Cut("ann", false);

@@ -54,10 +54,10 @@ struct CompoundCall {
 
 std::vector<CompoundCall> CompoundCalls() {
   return {
-      {"SetTreeAcl", 2, [](CompoundScene& s) { s.Start(SetTreeAclAsync(s.session, s.kTop, {.write = "nobody"})); }},
+      {"SetTreeAcl", 1, [](CompoundScene& s) { s.Start(SetTreeAclAsync(s.session, s.kTop, {.write = "nobody"})); }},
       {"ListTree", 2, [](CompoundScene& s) { s.Start(ListTree(s.session, s.kTop)); }},
-      {"RemoveTree", 3, [](CompoundScene& s) { s.Start(RemoveTreeAsync(s.session, s.kTop)); }},
-      {"RemoveTreeIfHeld", 3, [](CompoundScene& s) { s.Start(RemoveTreeIfHeldAsync(s.session, s.kTop, s.sequencer)); }},
+      {"RemoveTree", 4, [](CompoundScene& s) { s.Start(RemoveTreeAsync(s.session, s.kTop)); }},
+      {"RemoveTreeIfHeld", 4, [](CompoundScene& s) { s.Start(RemoveTreeIfHeldAsync(s.session, s.kTop, s.sequencer)); }},
       {"MakeDirectories", 1, [](CompoundScene& s) { s.Start(MakeDirectoriesAsync(s.session, s.missing)); }},
       {"Write", 1, [](CompoundScene& s) { s.Start(s.session.WriteAsync(s.missing, "", {.parents = true})); }},
       {"Acquire", 1, [](CompoundScene& s) { s.Start(s.session.AcquireAsync(s.missing, {.parents = true})); }},

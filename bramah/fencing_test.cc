@@ -99,7 +99,7 @@ TEST_F(FencingTest, AFormerHolderChangesNothingHoweverItLostTheLock) {
       {"released", [&](Session&, Lock& lock) { ASSERT_EQ(WordOf(lock.ReleaseAsync()), "ok"); }},
       {"closed", [&](Session& session, Lock&) { ASSERT_EQ(WordOf(session.CloseAsync()), "ok"); }},
       {"expired", [&](Session&, Lock&) { wired_.CutFor("eve", absl::Seconds(70)); }},
-      {"removed", [&](Session&, Lock&) { ASSERT_EQ(WordOf(bob_.RemoveAsync(kFenceLock)), "ok"); }}};
+      {"removed", [&](Session&, Lock&) { ASSERT_EQ(WordOf(bob_.RemoveAsync(kFenceLock, {.force = true})), "ok"); }}};
   for (const auto& [loss, lose] : losses) {
     Session eve = wired_.Open("eve");
     Lock lock = Acquire(eve);
@@ -123,7 +123,7 @@ TEST_F(FencingTest, OtherwiseIsRefusedIfTheLocksFileIsRemovedWhileTheBatchIsOnIt
     const std::string made = "/made" + std::to_string(steps);
     const Lock lock = wired_.Await(ann_.AcquireAsync("/ls/local" + path)).value();
     wired_.Settle();
-    const Pending<void> removal = bob_.RemoveAsync("/ls/local" + path);
+    const Pending<void> removal = bob_.RemoveAsync("/ls/local" + path, {.force = true});
     wired_.loop().RunUntil([left = steps]() mutable { return left-- == 0; }, kSecond);
     Batch batch = Batch().IfHeld(lock).IfContains(kFencedFile, "other");
     const Pending<Batch::Result> fenced = batch.Otherwise().Create("/ls/local" + made, "").CommitAsync(ann_);
@@ -165,7 +165,7 @@ TEST_F(FencingTest, ASequencerNeedsOnlyTheRootOrTheLockToBeReadable) {
   ForbidReading("/ls/local");
   EXPECT_EQ(WordOf(bob_.WriteAsync(kFencedFile, "2", {.sequencer = sequencer})), "ok");
   EXPECT_EQ(WordOf(Batch().IfHeld(sequencer).Otherwise().Remove(kFencedFile).CommitAsync(bob_)), "permission_denied");
-  ASSERT_EQ(WordOf(bob_.RemoveAsync(kFenceLock)), "ok");
+  ASSERT_EQ(WordOf(bob_.RemoveAsync(kFenceLock, {.force = true})), "ok");
   EXPECT_EQ(WordOf(bob_.WriteAsync(kFencedFile, "3", {.sequencer = sequencer})), "sequencer_invalid");
   EXPECT_EQ(State(), "2");
 }
@@ -274,7 +274,7 @@ TEST_F(FencingTest, ReleaseWaitsForTheCellThroughAJeopardy) {
 
 TEST_F(FencingTest, ReleaseReportsALockWhoseFileWasRemoved) {
   Lock lock = Acquire(ann_);
-  ASSERT_EQ(WordOf(bob_.RemoveAsync(kFenceLock)), "ok");
+  ASSERT_EQ(WordOf(bob_.RemoveAsync(kFenceLock, {.force = true})), "ok");
   EXPECT_EQ(WordOf(lock.ReleaseAsync()), "removed");
 }
 

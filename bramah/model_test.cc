@@ -236,7 +236,8 @@ class Program {
     if (sum.ok()) NeedContents(path(), std::to_string(*sum));
   }
   void Remove() {
-    if (CallByName(session().RemoveAsync(name()), {path()}).ok()) Need(!Nodes().contains(path()), "a removal removes");
+    const absl::Status status = CallByName(session().RemoveAsync(name(), {.force = Bit(0)}), {path()});
+    if (status.ok()) Need(!Nodes().contains(path()), "a removal removes");
   }
   void RemoveIf() {
     const uint64_t generation = 1 + action_.variant % 3;

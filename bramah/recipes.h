@@ -27,27 +27,34 @@ absl::Status MakeDirectories(Session& session, std::string_view path);
 Pending<void> MakeDirectoriesAsync(Session& session, std::string_view path);
 
 // Removes a directory and everything below it, and returns the number of nodes removed. The removal is not atomic: it lists the
-// whole tree, and then removes the deepest nodes first. An error names its node, and says how many were removed. Nodes created
+// whole tree, and then removes the deepest nodes first, each as Session::Remove does. It removes nothing if the caller can see
+// that another session holds a lock in the tree. An error names its node, and says how many were removed. Nodes created
 // concurrently may remain; the directory then remains too, and the result is kFailedPrecondition. The cell's root is refused.
-absl::StatusOr<uint64_t> RemoveTree(Session& session, std::string_view path);
-Pending<uint64_t> RemoveTreeAsync(Session& session, std::string_view path);
+absl::StatusOr<uint64_t> RemoveTree(Session& session, std::string_view path, const RemoveOptions& options = {});
+Pending<uint64_t> RemoveTreeAsync(Session& session, std::string_view path, const RemoveOptions& options = {});
 // Does the same, and fences each removal as Batch::IfHeld does. It stops when the lock is lost, or its file is removed.
-absl::StatusOr<uint64_t> RemoveTreeIfHeld(Session& session, std::string_view path, std::string_view sequencer);
-Pending<uint64_t> RemoveTreeIfHeldAsync(Session& session, std::string_view path, std::string_view sequencer);
+absl::StatusOr<uint64_t> RemoveTreeIfHeld(Session& session, std::string_view path, std::string_view sequencer,
+                                          const RemoveOptions& options = {});
+Pending<uint64_t> RemoveTreeIfHeldAsync(Session& session, std::string_view path, std::string_view sequencer,
+                                        const RemoveOptions& options = {});
 
+// A node below the top that has neither `everyone` nor the given name for a right is an error (kFailedPrecondition), unless
+// `replace_shared` or `keep_restricted` says what becomes of it.
 struct TreeAclOptions {
-  // Whether the nodes below that share a replaced name with the top get the new name too. If not, such a node is an error.
-  bool replace_shared = false;
-  // Whether to leave out the nodes that the caller may not read or change. If not, such a node is an error.
+  bool replace_shared = false;  // Such a node gets the given name too. This is refused for the cell's root.
+  // Leaves out the nodes below whose ACL the caller may not change. Otherwise such a node is an error (kPermissionDenied).
   bool skip_denied = false;
   std::optional<uint64_t> generation = {};  // Changes nothing and fails with kAborted unless the top has this ACL generation.
   uint64_t* new_generation = nullptr;       // If not null, receives the top's new one before the result is delivered.
+  bool keep_restricted = false;             // Such a node keeps its name.
+  uint64_t* skipped = nullptr;  // If not null, receives the number of nodes that `skip_denied` has left out, likewise.
 };
 
-// Sets the ACL names of a node, as Handle::SetAcl does, and leaves no node below it open. If the node had `everyone` for a right,
-// or has the new name already, every node below that has `everyone` for that right gets the new name too. Returns the number of
-// nodes below that were changed. The whole tree is checked before the first change: kFailedPrecondition for a shared name, and
-// kPermissionDenied for a node out of reach. After any other error, call it again.
+// Gives ACL names to a node and to every node below it; an empty name stays as it is. If that restricts reads or writes, a node
+// whose ACL everyone may change gets its directory's name for that right. Returns the number of nodes below that were changed.
+// The cell checks the whole tree first, and then changes it in short steps, which need no right to read. After an error or a
+// cancellation, the same call without `generation` finishes the work. The timeout applies to each step. Unlike `bramah acl`, it
+// neither checks that the caller keeps its rights, nor that others cannot edit the lists in the directory `acl`.
 absl::StatusOr<uint64_t> SetTreeAcl(Session& session, std::string_view path, const Acl& acl, const TreeAclOptions& options = {});
 Pending<uint64_t> SetTreeAclAsync(Session& session, std::string_view path, const Acl& acl, const TreeAclOptions& options = {});
 

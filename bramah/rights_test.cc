@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "bramah/batch.h"
 #include "bramah/explanation.h"
 #include "bramah/handle.h"
 #include "bramah/recipes.h"
@@ -45,13 +46,47 @@ class LibraryRightsTest : public testing::Test {
   Session eve_ = wired_.Open("eve");
 };
 
-TEST_F(LibraryRightsTest, ARestrictionOfATreeLeavesNoNodeOpenAndKeepsOtherNames) {
+TEST_F(LibraryRightsTest, ARestrictionOfATreeLeavesNoNodeOpenAndKeepsOtherNamesOnRequest) {
   Put("/ls/local/top/own", "");
   SetAcl("/ls/local/top/own", {.read = "staff"});
-  EXPECT_EQ(SetTree({.read = "ann"}), "2");
+  EXPECT_EQ(SetTree({.read = "ann"}), "shared_acl");
+  EXPECT_EQ(ReadAclOf(kTop), "everyone");
+  EXPECT_EQ(SetTree({.read = "ann"}, {.keep_restricted = true}), "2");
   EXPECT_TRUE(absl::IsPermissionDenied(wired_.Await(eve_.ReadAsync(kDeep)).status()));
   EXPECT_EQ(ReadAclOf("/ls/local/top/own"), "staff");
-  EXPECT_EQ(SetTree({.read = "ann"}), "0");
+  EXPECT_EQ(SetTree({.read = "ann"}, {.keep_restricted = true}), "0");
+  EXPECT_EQ(SetTree({.read = "ann"}, {.replace_shared = true, .keep_restricted = true}), "bad_option");
+}
+
+TEST_F(LibraryRightsTest, ACallerWhoCannotReadATreeRestrictsAllOfItInFewEntries) {
+  for (int i = 0; i < 100; ++i) Put(absl::StrCat(kTop, "/", i), "");
+  SetAcl(kTop, {.read = "nobody"});
+  wired_.Settle();
+  const Position before = wired_.cell().last();
+  EXPECT_EQ(SetTree({.write = "ann"}), "102");
+  EXPECT_EQ(wired_.cell().last().value() - before.value(), 3U);
+}
+
+TEST_F(LibraryRightsTest, OnlyForceRemovesTheLockOfAnotherSession) {
+  const auto generation = [this] { return wired_.Await(ann_.GetStatAsync(kDeep)).value().generation; };
+  const std::function<absl::Status(const RemoveOptions&)> removals[] = {
+      [&](const RemoveOptions& options) { return wired_.Await(ann_.RemoveAsync(kDeep, options)); },
+      [&](const RemoveOptions& options) { return wired_.Await(ann_.RemoveIfAsync(kDeep, generation(), options)); },
+      [&](const RemoveOptions& options) { return wired_.Await(RemoveTreeAsync(ann_, kTop, options)).status(); },
+      [&](const RemoveOptions& options) { return wired_.Await(Batch().Remove(kDeep, options).CommitAsync(ann_)).status(); },
+  };
+  for (const auto& remove : removals) {
+    SCOPED_TRACE(&remove - removals);
+    Put("/ls/local/top/other", "");
+    const Lock lock = wired_.Await(eve_.AcquireAsync(kDeep, {.timeout = absl::InfiniteDuration(), .parents = true})).value();
+    const absl::Status refusal = remove({});
+    EXPECT_TRUE(absl::IsFailedPrecondition(refusal)) << refusal;
+    EXPECT_EQ(Explain(refusal).word, "lock_conflict");
+    EXPECT_TRUE(lock.held());
+    EXPECT_TRUE(wired_.cell().Exists("/top/other"));
+    EXPECT_TRUE(remove({.force = true}).ok());
+    EXPECT_FALSE(lock.held());
+  }
 }
 
 TEST_F(LibraryRightsTest, NodesThatAreCreatedMeanwhileAreRestrictedToo) {

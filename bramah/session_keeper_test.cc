@@ -121,7 +121,7 @@ TEST_F(SessionKeeperTest, RemovalResignationRenewalAndDestructionAreLossesToo) {
   const Subscription candidate = Lead(keeper_);
   wired_.Settle();
   TakeTold();
-  const std::vector<std::function<void()>> losses = {[this] { other_.RemoveAsync("/ls/local/primary"); },
+  const std::vector<std::function<void()>> losses = {[this] { other_.RemoveAsync("/ls/local/primary", {.force = true}); },
                                                      [this] { locks_.back()->ReleaseAsync(); }, [this] { keeper_.Renew(); },
                                                      [this] { keeper_.GetSession().value()->CloseAsync(); }};
   for (const auto& lose : losses) {
@@ -235,7 +235,7 @@ TEST_F(SessionKeeperTest, AMemberIsBackAfterALostSessionAndAfterItsFileWasRemove
   });
   wired_.Settle();
   LoseSessionOf(wired_, "ann");
-  ASSERT_TRUE(wired_.Await(other_.RemoveAsync("/ls/local/group/web/ann")).ok());
+  ASSERT_TRUE(wired_.Await(other_.RemoveAsync("/ls/local/group/web/ann", {.force = true})).ok());
   wired_.Pass(absl::Seconds(1));
   EXPECT_EQ(TakeTold(), (Words{"member", "session_expired", "member", "removed", "member"}));
   EXPECT_EQ(wired_.Await(other_.ReadAsync("/ls/local/group/web/ann"))->contents, "address");

@@ -34,6 +34,8 @@ struct FakeCell {
       replica.status.set_member(id);
       replica.status.set_cell_id(7);
       replica.status.set_commit_index(10);
+      replica.status.set_last_index(10);
+      replica.status.set_last_term(1);
       replica.status.mutable_tls()->set_mode("require");
       replica.status.mutable_tls()->set_end_s(InDays(300));
       for (uint32_t member = 1; member <= 3; ++member) {
@@ -65,6 +67,7 @@ struct FakeCell {
   void EmptyThird(v1::Standing standing) {
     third().set_standing(standing);
     third().set_commit_index(0);
+    third().set_last_index(0);
     at["h:3"].has_master = false;
   }
 
@@ -275,8 +278,10 @@ const BrokenCell kBrokenCells[] = {
        c.at.erase("h:2");
        c.asked = {"h:1"};
        c.at["h:1"].status.clear_phase();
+       c.at["h:1"].status.clear_role();
      },
-     "claimed unreachable no replica serves as master: 2 of 3 members are empty or unreachable", "unreachable (claimed)",
+     "claimed unreachable no replica serves as master: 2 of 3 members are displaced, empty or unreachable",
+     "unreachable (claimed)",
      "already exists", "BramahReplicaNotReady"},
     {"nobody operates", [](FakeCell& c) { c.at["h:1"].status.set_nobody_operates(true); }, "nobody_operates", "(nobody_operates)",
      "", ""},

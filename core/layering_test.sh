@@ -18,7 +18,7 @@ cell: base wire api lock session zk/store
 cell/model: base api session cell
 storage: base api entry
 raft: base wire api entry storage
-admin: wire api
+admin: base wire api raft
 replica: base wire api entry storage raft cell admission zk zk/store
 client: base wire api
 proxy: base wire api admission client

@@ -3,8 +3,8 @@ groups:
   - name: bramah
     rules:
       - alert: BramahNoMaster
-        # Covers every cell seen in the last day, because a cell with no running replica exports no metrics. A copy of a cell has
-        # its name, but another namespace or job.
+        # Covers every cell seen in the last day, because a cell with no running replica exports no metrics. Cells of one name
+        # differ in their namespace or job.
         expr: >-
           group by (job, namespace, cell) (last_over_time(bramah_up[1d]))
           unless max by (job, namespace, cell) (bramah_is_master) == 1

@@ -50,13 +50,8 @@ replica::ServerConfig ConfigOf(const ServerOptions& options, const Limits& limit
   config.bootstrap.set_rho_ppm(options.rho_ppm);
   config.bootstrap.set_lease_ns(options.lease);
   config.bootstrap.set_incarnation(1);
-  for (const auto& [id, endpoint] : options.listed) {
-    v1::Member* member = config.dialling.listed.add_members();
-    member->set_id(id);
-    member->set_endpoint(endpoint);
-  }
   config.dialling.listen = ListenEndpoint(options);
-  config.dialling.slot = options.slot;
+  if (options.listed.contains(options.slot)) config.dialling.listed = options.listed.at(options.slot);
   config.operators = options.operators;
   config.superuser = options.superuser;
   config.founding.allowed = !options.never_found;

@@ -69,7 +69,7 @@ struct ServerOptions {
   bool found_with_all = true;  // it founds a cell only if all other members are empty too [D-126]
   bool rejoins = false;         // its owner restarts it with a new id if it loses its place, so its certificate must fit any
 
-  // With empty `members`: the endpoints of a list that does not have `id`. They only help to find the members [D-82].
+  // With empty `members`: the endpoints of a list that does not have `id`. They are only asked for their cell.
   std::map<uint32_t, std::string> listed;
   uint32_t slot = 0;  // With `rejoins`: the id of this replica's entry in `members` or `listed`.
 };

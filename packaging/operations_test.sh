@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Replaces a replica and restores a cell with the commands and configuration lines of docs/replicas.md.
+# Replaces a replica, and restores and moves a cell, with the commands and configuration lines of docs/replicas.md.
 # usage: packaging/operations_test.sh PROGRAM
 #
 # A machine is a directory, and its address is a loopback port. A stand-in for systemctl runs the ExecStart of the packaged unit.
@@ -35,14 +35,14 @@ await() {
 coproc ports {
   exec python3 -c '
 import socket, sys
-sockets = [socket.socket() for _ in range(4)]
+sockets = [socket.socket() for _ in range(6)]
 for each in sockets:
     each.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     each.bind(("127.0.0.1", 0))
     print(each.getsockname()[1], flush=True)
 sys.stdin.read()'
 }
-for machine in one two three four; do
+for machine in one two three four five six; do
   read -r -u "${ports[0]}" port
   address[$machine]=127.0.0.1:$port
 done
@@ -126,7 +126,7 @@ section() { awk -v heading="$1" '/^#+ / { inside = substr($0, index($0, " ") + 1
 # Carries out the indented blocks of the text on standard input that begin with a comment.
 follow() {
   local blocks block
-  mapfile -d '' blocks < <(awk -v RS= '/^    +# / { gsub(/\n +/, "\n"); sub(/^ +/, ""); printf "%s%c", $0, 0 }')
+  mapfile -d '' blocks < <(awk -v RS= '/^    +# / { gsub(/\\\n +/, ""); gsub(/\n +/, "\n"); sub(/^ +/, ""); printf "%s%c", $0, 0 }')
   [ ${#blocks[@]} -gt 0 ] || fail "the manual has no blocks here"
   for block in "${blocks[@]}"; do run_block "$block"; done
 }
@@ -198,14 +198,34 @@ install_cell
 follow < <(section 'Replace a replica' | sed 's/\bfour\b/three/g')
 check_cell '1 2 4'
 
+# The status of the replicas at their present addresses names the one on `one`.
+advises_restore() {
+  endpoints=${address[one]},${address[two]},${address[three]}
+  grep -F '"restore_from": 1,' < <(as_operator bramah status -o json 2> /dev/null) > /dev/null
+}
+
+# The restored cell opens at once, which the manual allows because no client is left.
+recover_cell() {
+  await advises_restore
+  follow < <(section 'Moves, copies and loss of quorum')
+  follow < <(section Restores | sed 's/snapshot restore -/& --at-once/') 2> >(tee restore.err >&2)
+  if grep -F self.pem restore.err; then fail "restore cannot use the certificate of its replica"; fi
+  check_cell '1 2 3'
+}
+
 echo "== a restore from the directory of a survivor"
+install_cell
+as_operator bramah members transfer 1
 for machine in two three; do systemctl stop bramah@demo; done
-follow < <(section 'Permanent loss of quorum')
-# The step that says so is repeated for the third replica.
-follow < <(section Restores | awk '
-  /^[0-9]+\. / {
-    if (step ~ /Repeat this step for `three`/) { gsub(/two/, "three", step); gsub(/12/, "13", step); print step }
-    step = ""
-  }
-  { print; step = step $0 "\n" }')
-check_cell '11 12 13'
+recover_cell
+
+echo "== a move of two replicas"
+as_operator bramah members transfer 1
+for machine in two three; do systemctl stop bramah@demo; done
+address[two]=${address[five]} address[three]=${address[six]}
+for machine in one two three; do rm -r "../$machine/var/lib/bramah/demo.before-restore"; done
+for machine in two three; do
+  edit "$(localize <<< 'members = 1=one.example:7000,2=two.example:7000,3=three.example:7000')"
+  systemctl start bramah@demo
+done
+recover_cell

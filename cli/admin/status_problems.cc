@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "absl/strings/str_cat.h"
 #include "cli/base/standing_text.h"
 #include "cli/cert/tls_text.h"
 #include "core/base/problem.h"
@@ -58,9 +59,16 @@ ptrdiff_t CountVoters(const std::vector<v1::Member>& members) {
   return std::count_if(members.begin(), members.end(), [](const v1::Member& m) { return m.seat() != v1::SEAT_LEARNER; });
 }
 
-bool LacksQuorum(const CellSurvey& survey) {
-  const ptrdiff_t silent = CountVoters(survey.silent);
-  return silent > 0 && 2 * silent >= CountVoters(survey.members);
+// The way back to a quorum. An older copy that starts as a member would repeat fencing tokens.
+std::string RemedyWithoutQuorum(const Recovery& recovery) {
+  constexpr char kReturn[] =
+      "start a majority of the replicas at their recorded addresses, but never on snapshots or older copies";
+  const v1::StatusReply& latest = recovery.latest->reply;
+  if (latest.cell_id() == 0 && latest.configuration().origin() == 0)
+    return std::string(kReturn) + ", or if the cell has never served, empty all directories";
+  return absl::StrCat(kReturn, "; or restore the cell from replica ", latest.member(), ", which has the latest log",
+                      recovery.complete ? "" : " of the minority that answered, and may lack acknowledged writes",
+                      ": see \"Moves, copies and loss of quorum\" in docs/replicas.md");
 }
 
 // A replica whose connection was rejected, such as for an expired certificate, runs and needs no replacement.
@@ -71,9 +79,7 @@ Problem WhyUnreachable(const CellSurvey& survey, const v1::Member& member) {
     const Problem refusal = Problem::FromLine(Escaped(replica.refusal), "see its log");
     return {cause + ": " + refusal.cause, refusal.remedy};
   }
-  const std::string if_lost =
-      LacksQuorum(survey) ? "\"Permanent loss of quorum\" in docs/replicas.md" : "'bramah members replace'";
-  return {cause, "check its process and its log, or see " + if_lost};
+  return {cause, "check its process and its log, or see 'bramah members replace'"};
 }
 
 }  // namespace
@@ -109,6 +115,11 @@ std::vector<CellProblem> StatusProblems(const CellSurvey& survey, std::chrono::s
     AddLagProblems(replica.reply, problems);
     AddTlsProblems(replica.reply, now, problems);
   }
+  if (RecoveryOf(survey.status.replicas).kind != admin::Advice::kRestore) return problems;
+  // No change of members can be made without a quorum.
+  for (CellProblem& found : problems) {
+    if (found.problem.remedy.contains("bramah members")) found.problem.remedy = "check its process, its options and its log";
+  }
   return problems;
 }
 
@@ -122,18 +133,18 @@ std::optional<Failure> WhyNotServing(const CellSurvey& survey) {
   };
   if (status.phase == "recovering")
     return no_master(" yet: replica " + std::to_string(status.master) + " is taking over", "wait for it");
-  const ptrdiff_t all = CountVoters(survey.members);
-  const ptrdiff_t silent = CountVoters(survey.silent);
-  if (LacksQuorum(survey)) {
-    return no_master(": " + std::to_string(silent) + " of " + std::to_string(all) + " members are unreachable",
-                     "start a majority of the replicas");
-  }
-  const auto empty = std::count_if(survey.problems.begin(), survey.problems.end(), [](const CellProblem& problem) {
-    return problem.code == "claimed" || problem.code == "lost_directory";
-  });
-  if (empty > 0 && 2 * (empty + silent) >= all) {
-    return no_master(": " + std::to_string(empty + silent) + " of " + std::to_string(all) + " members are empty or unreachable",
-                     "start them on their own directories, or see \"Permanent loss of quorum\" in docs/replicas.md");
+  if (const Recovery recovery = RecoveryOf(status.replicas); recovery.kind == admin::Advice::kRestore) {
+    const auto is_out = [](const CellProblem& problem) {
+      return problem.code == "displaced" || problem.code == "claimed" || problem.code == "lost_directory";
+    };
+    const ptrdiff_t running = std::ranges::count_if(survey.problems, is_out);
+    const ptrdiff_t out = running + CountVoters(survey.silent);
+    const ptrdiff_t all = CountVoters(survey.members);
+    if (2 * out < all) {
+      return no_master(": no replica reaches a majority", "check the network and their logs; " + RemedyWithoutQuorum(recovery));
+    }
+    const char* const how = running > 0 ? "displaced, empty or unreachable" : "unreachable";
+    return no_master(absl::StrCat(": ", out, " of ", all, " members are ", how), RemedyWithoutQuorum(recovery));
   }
   if (!survey.problems.empty())
     return no_master(": " + survey.problems.front().problem.cause, survey.problems.front().problem.remedy);

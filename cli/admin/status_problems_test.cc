@@ -20,6 +20,13 @@ std::string AboutSilentMember(uint32_t size, const std::string& refusal) {
   net_real::ReplicaStatus& replica = survey.status.replicas.emplace_back();
   replica.endpoint = survey.members.back().endpoint();
   replica.refusal = refusal;
+  net_real::ReplicaStatus& first = survey.status.replicas.emplace_back();
+  first.reachable = true;
+  first.reply.set_member(1);
+  first.reply.set_last_term(1);
+  first.reply.set_last_index(9);
+  first.reply.mutable_configuration()->mutable_members()->Assign(survey.members.begin(), survey.members.end());
+  for (uint32_t id = 2; id < size; ++id) first.reply.add_reaches(id);
   std::string text;
   for (const CellProblem& found : StatusProblems(survey, {})) text += found.code + ": " + found.problem.Line();
   return text;
@@ -28,7 +35,8 @@ std::string AboutSilentMember(uint32_t size, const std::string& refusal) {
 TEST(StatusProblemsTest, ASilentMemberCanBeReplacedOnlyWithAQuorum) {
   EXPECT_EQ(AboutSilentMember(3, ""),
             "unreachable: replica 3 is unreachable at host:3; check its process and its log, or see 'bramah members replace'");
-  EXPECT_TRUE(AboutSilentMember(2, "").ends_with("or see \"Permanent loss of quorum\" in docs/replicas.md"));
+  EXPECT_EQ(AboutSilentMember(2, ""),
+            "unreachable: replica 2 is unreachable at host:2; check its process, its options and its log");
 }
 
 TEST(StatusProblemsTest, ARejectedConnectionGivesItsOwnRemedy) {

@@ -108,6 +108,13 @@ bool HasHeldEntries(const CellStatus& cell, const v1::Member& named, bool moves)
   return FindReported(cell, has_disk) != nullptr;
 }
 
+// Such a cell has no quorum while one member waits at a new address, so it has to record a move beforehand.
+bool NeedsAllMembers(const CellStatus& cell) {
+  return std::ranges::any_of(cell.replicas, [&cell](const net_real::ReplicaStatus& replica) {
+    return replica.reachable && replica.reply.master() == cell.master && replica.reply.configuration().members_size() <= 2;
+  });
+}
+
 // A member that never answers would be a learner for ever, or lost, so a typing error is found before anything is changed.
 std::optional<Failure> CheckNewcomer(const Context& context, const v1::Member& newcomer, bool moves) {
   const Duration patience = std::min(context.timeout, kStatusPatience);
@@ -124,6 +131,8 @@ std::optional<Failure> CheckNewcomer(const Context& context, const v1::Member& n
     return Failure{net_real::kExitUnavailable, "refused",
                    MemberName(newcomer.id()) + " at " + where + ": " + OneLine(refusal.cause), OneLine(refusal.remedy)};
   }
+  const CellStatus cell = AskCell(context.endpoints, patience, context.tls);
+  if (!found.reachable && moves && NeedsAllMembers(cell)) return std::nullopt;
   if (!found.reachable) {
     return Failure{net_real::kExitUnavailable, "unreachable", MemberName(newcomer.id()) + " does not answer at " + where,
                    "start it there first: bramah server --id " + std::to_string(newcomer.id()) + " --listen " + where + " ..."};
@@ -133,7 +142,6 @@ std::optional<Failure> CheckNewcomer(const Context& context, const v1::Member& n
                    "the endpoint " + where + " belongs to " + MemberName(found.reply.member()),
                    "name the endpoint of " + MemberName(newcomer.id())};
   }
-  const CellStatus cell = AskCell(context.endpoints, patience, context.tls);
   if (!cell.cell.empty() && found.cell != cell.cell) {
     return Failure{net_real::kExitConfig, "other_cell",
                    MemberName(newcomer.id()) + " was started for the cell '" + Escaped(found.cell) + "', not for '" +
@@ -160,12 +168,6 @@ std::optional<Failure> CheckNewcomer(const Context& context, const v1::Member& n
     return Failure{net_real::kExitConfig, "other_cell",
                    MemberName(newcomer.id()) + " at " + where + " has a log already, as if it had joined a copy of this cell",
                    "start a new replica on an empty directory"};
-  }
-  if (const v1::Member* const unlisted = FindReported(cell, [](const v1::Member& member) { return member.endpoint().empty(); })) {
-    return Failure{
-        net_real::kExitConfig, "bad_configuration",
-        "--members has moved all replicas but lacks " + MemberName(unlisted->id()) + ", which may belong to an original",
-        "add it to --members of each replica, or run 'bramah members remove " + std::to_string(unlisted->id()) + "'"};
   }
   return std::nullopt;
 }

@@ -231,6 +231,8 @@ int RunStatus(const Context& context) {
   if (context.json) {
     ordered_json json = JsonOf(survey.status);
     json["problems"] = JsonOfProblems(StatusProblems(survey, std::chrono::system_clock::now()));
+    const Recovery recovery = RecoveryOf(survey.status.replicas);
+    json["restore_from"] = recovery.latest == nullptr ? ordered_json() : ordered_json(recovery.latest->reply.member());
     json["warnings"] = JsonOfProblems(survey.warnings);
     std::printf("%s\n", JsonText(json, 2).c_str());
   } else {

@@ -43,6 +43,14 @@ std::optional<StandingText> DescribeStanding(const v1::StatusReply& status) {
           "awaits_founders",
           {"has an empty directory, and bootstraps no cell without replica " + absl::StrJoin(status.awaited_founders(), " and "),
            "start all members; if the cell has lost most directories, restore it"}};
+    case v1::STANDING_DISPLACED:
+      return StandingText{"displaced",
+                          {"waits, because it was started at another address than the cell has recorded for it",
+                           "see 'bramah members move', or start it at that address; behind a port mapping, --listen on 0.0.0.0"}};
+    case v1::STANDING_REPLACED:
+      return StandingText{"replaced",
+                          {"stands aside, because a restore of its cell answers at a member's address",
+                           "stop it and rename its directory; if that restore is only a drill, stop the drill and restart it"}};
     default: return StandingText{"not_a_member", {"is not a member of any cell", "see its log"}};
   }
 }

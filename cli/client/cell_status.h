@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "core/admin/recovery.h"
 #include "core/base/time.h"
 #include "net_real/base/failure.h"
 #include "net_real/query/status.h"
@@ -35,6 +36,17 @@ CellStatus Summarize(std::vector<net_real::ReplicaStatus> replicas);
 // Why what the replicas say cannot be put together: they belong to several cells. Two cells of one name have two ids; who does
 // not know its id may belong to any cell of its name. Exit 78.
 std::optional<net_real::Failure> FindMixture(const std::vector<net_real::ReplicaStatus>& replicas);
+
+// admin::Advice, with the replicas that it names.
+struct Recovery {
+  admin::Advice::Kind kind = admin::Advice::kNone;
+  const net_real::ReplicaStatus* latest = nullptr;
+  bool complete = false;
+  std::vector<const net_real::ReplicaStatus*> outdated = {};
+};
+// The result points into `replicas`.
+Recovery RecoveryOf(const std::vector<net_real::ReplicaStatus>& replicas);
+
 // `tls` says who asks; null: nothing is encrypted, and the requests claim to be from `principal`.
 CellStatus AskCell(const std::vector<std::string>& endpoints, Duration timeout, std::shared_ptr<net_real::TlsDirectory> tls,
                    const std::string& principal = "");

@@ -152,12 +152,7 @@ class Surveyor {
   // A member that responds at its recorded endpoint may have any number of other addresses.
   void CheckEndpoints(CellSurvey& survey) {
     for (const v1::Member& member : survey.members) {
-      if (member.endpoint().empty()) {
-        survey.problems.push_back(
-            {"no_endpoint",
-             {"replica " + std::to_string(member.id()) + " was not in --members when the cell was moved or copied",
-              "see 'bramah members remove' or 'bramah members replace'"}});
-      }
+      if (member.endpoint().empty()) results_.try_emplace("");
       const auto recorded = results_.find(member.endpoint());
       if (recorded == results_.end() || IsMember(recorded->second, member.id())) continue;
       const std::string id = std::to_string(member.id());
@@ -175,7 +170,10 @@ class Surveyor {
       ReplicaStatus& row = rows_.emplace_back();
       row.endpoint = member.endpoint();
       row.refusal = recorded->second.refusal;
-      if (recorded->second.reachable) row.refusal = "it is not replica " + id + " of this cell; see 'bramah members move'";
+      if (!recorded->second.reachable) continue;
+      const bool has_its_id = recorded->second.reply.member() == member.id();
+      row.refusal = "it is not replica " + id + " of this cell; " +
+                    (has_its_id ? "add that endpoint to --endpoints, to learn which to keep" : "see 'bramah members move'");
     }
   }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <new>
@@ -16,6 +17,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "cli/base/cell_name.h"
+#include "cli/data/backup_file.h"
 #include "cli/data/import_report.h"
 #include "cli/data/verbs.h"
 #include "cli/data/zookeeper_files.h"
@@ -135,6 +137,14 @@ std::optional<Failure> CheckNames(const ImportArgs& args) {
   if (IsAmongZooKeeperFiles(args.file, args.directory) || IsAmongZooKeeperFiles(args.file, args.log_directory)) {
     return UsageFailure(Escaped(args.file) + " is among ZooKeeper's files, which an import leaves unchanged",
                         "name a file elsewhere");
+  }
+  // The result of an earlier import has no members.
+  backup::Backup present;
+  std::error_code error;
+  const bool is_backup = std::filesystem::is_regular_file(args.file, error) && !ReadBackup(args.file, present).has_value();
+  if (is_backup && !present.configuration.members().empty()) {
+    return Failure{net_real::kExitConflict, "other_backup", Escaped(args.file) + " is the backup of a cell that has served",
+                   "name another file"};
   }
   if (args.file == "-" && isatty(STDOUT_FILENO) != 0) {
     return UsageFailure("cannot write a backup to a terminal", "name a file, or redirect standard output");

@@ -163,7 +163,8 @@ const net_real::ReplicaStatus* ChooseSource(const CellStatus& status, const v1::
     return std::tuple(CanWrite(replica.reply), replica.reply.member() != status.master, replica.reply.applied_index());
   };
   for (const net_real::ReplicaStatus& replica : status.replicas) {
-    const bool fits = replica.reachable && KeepsUp(members, replica.reply.member());
+    const bool of_cell = replica.reachable && replica.reply.configuration().origin() == members.configuration().origin();
+    const bool fits = of_cell && KeepsUp(members, replica.reply.member());
     if (fits && (best == nullptr || worth(replica) > worth(*best))) best = &replica;
   }
   return best;
@@ -176,25 +177,24 @@ bool IsFileOfReplica(const std::string& path) {
          std::filesystem::exists(file.parent_path() / FileName({FileKind::kIdentity, 0}), error);
 }
 
-// Returns the backup at `path` if it is of another cell than this one. A restored cell continues the cell of its name.
-std::optional<backup::Backup> OtherBackupAt(const std::string& path, const std::string& name, uint64_t id,
-                                            const v1::Configuration& cell) {
+// The file may be the last copy of acknowledged writes.
+std::optional<Failure> RefuseToReplace(const std::string& path, const backup::Version& next) {
   std::error_code error;
   backup::Backup present;
   if (path == "-" || !std::filesystem::is_regular_file(path, error) || ReadBackup(path, present).has_value()) return std::nullopt;
-  const bool is_same = present.cell.id() == id && present.configuration.site() == cell.site();
-  const auto order = [](const v1::Configuration& of) { return std::pair(of.origin(), of.incarnation()); };
-  if (is_same || (present.cell.name() == name && order(cell) > order(present.configuration))) return std::nullopt;
-  return present;
-}
-
-// The backup of another cell may only be replaced by one with the same nodes.
-std::optional<Failure> RefuseToReplace(const std::string& path, const backup::Backup& other, const backup::Backup& next) {
-  if (backup::Compare(other, next).empty()) return std::nullopt;
-  const std::string whose = other.cell.id() == next.cell.id()
+  switch (backup::SuccessionOf(next, backup::VersionOf(present))) {
+    case backup::Succession::kSameOrLater: return std::nullopt;
+    case backup::Succession::kOlder:
+      return Failure{net_real::kExitConflict, "newer_backup",
+                     absl::StrCat(Escaped(path), " holds a later state of this cell, after entry ", present.meta.index.value(),
+                                  " of term ", present.meta.term.value()),
+                     "restore from that file; name another one, or add --force to replace it"};
+    case backup::Succession::kOtherCell: break;
+  }
+  const std::string whose = present.cell.id() == next.cell_id
                                 ? "this cell at other addresses, so one of the two may be a copy"
-                                : absl::StrCat("another cell, '", Escaped(other.cell.name()), "' with the id ",
-                                               absl::Hex(other.cell.id(), absl::kZeroPad16));
+                                : absl::StrCat("another cell, '", Escaped(present.cell.name()), "' with the id ",
+                                               absl::Hex(present.cell.id(), absl::kZeroPad16));
   return Failure{net_real::kExitConflict, "other_backup", Escaped(path) + " is a backup of " + whose,
                  "check the endpoints; name another file, or add --force to replace it"};
 }
@@ -212,7 +212,6 @@ int SaveCell(const Context& context, const std::string& path, bool force) {
     return Report(context, {net_real::kExitUnavailable, "unreachable", "no up-to-date replica has reported its status",
                             "see 'bramah status', and run the command again"});
   }
-  const auto other = force ? std::nullopt : OtherBackupAt(path, source->cell, source->reply.cell_id(), now.configuration());
   OutputFile file;
   if (auto failure = file.OpenToReplace(path)) return Report(context, *failure);
   Download download(context, file, status.cell, source->reply);
@@ -222,11 +221,9 @@ int SaveCell(const Context& context, const std::string& path, bool force) {
                                          &now.configuration())) {
     return Report(context, *failure);
   }
-  if (other.has_value()) {
-    backup::Backup next;
-    if (auto failure = ReadBackup(file.PartPath(), next)) return Report(context, *failure);
-    if (auto failure = RefuseToReplace(path, *other, next)) return Report(context, *failure);
-  }
+  const backup::Version saved{source->cell, source->reply.cell_id(), now.configuration(), Term(download.first().last_term()),
+                              LogIndex(download.first().last_index())};
+  if (auto failure = force ? std::nullopt : RefuseToReplace(path, saved)) return Report(context, *failure);
   if (auto failure = file.Finish()) return Report(context, *failure);
   if (context.json) {
     const ordered_json line = {{"file", path},
@@ -252,8 +249,7 @@ int SaveDirectory(const Context& context, const std::string& path, const std::st
   if (const auto problem = backup::OfReplica(inspection, backup)) {
     return Report(context, {net_real::kExitDirectory, "no_state", Escaped(directory) + " " + problem->cause, problem->remedy});
   }
-  const auto other = force ? std::nullopt : OtherBackupAt(path, backup.cell.name(), backup.cell.id(), backup.configuration);
-  if (auto failure = other.has_value() ? RefuseToReplace(path, *other, backup) : std::nullopt) return Report(context, *failure);
+  if (auto failure = force ? std::nullopt : RefuseToReplace(path, backup::VersionOf(backup))) return Report(context, *failure);
   for (const FileInfo& file : stored.files) {
     if (file.id != FileId{FileKind::kMark, static_cast<uint64_t>(Mark::kStale)}) continue;
     Warn(context, Escaped(directory) + " is an older copy, and lacks acknowledged writes",
@@ -266,7 +262,7 @@ int SaveDirectory(const Context& context, const std::string& path, const std::st
        "this backup has the state of replica " + std::to_string(backup.from.value()) + " up to entry " +
            std::to_string(backup.meta.index.value()) + " of term " + std::to_string(backup.meta.term.value()) +
            ", and lacks any write that was acknowledged without that replica",
-       "use the replica whose last entry has the highest term and, among those, the highest number");
+       "use the replica with the latest log, which 'bramah status' names");
   if (std::error_code error; std::filesystem::exists(directory + "/" + net_real::kRequiresTls, error))
     backup::MarkAsOfTls(backup.meta.configuration);
   if (auto failure = WriteWholeFile(path, backup::Write(backup))) return Report(context, *failure);
@@ -348,7 +344,7 @@ void AddSnapshotVerbs(CLI::App& app, Context& context) {
   save->add_option("--dir", *directory, "Read a stopped replica's data directory instead, after loss of quorum")
       ->type_name("DIR");
   auto force = std::make_shared<bool>(false);
-  save->add_flag("--force", *force, "Replace FILE even if it is a backup of another cell");
+  save->add_flag("--force", *force, "Replace FILE even if it is a later backup, or one of another cell");
   save->callback([to, directory, force, &context] {
     context.run = [to, directory, force, &context] {
       if (*to == "-" && isatty(STDOUT_FILENO) != 0)

@@ -112,7 +112,7 @@ TEST_F(AclTest, AMisspeltListDoesNotGetControlOfItselfUnlessForced) {
   for (const char* const path : {"/ls/demo", "/ls/demo/acl", "/ls/demo/acl/other"}) {
     EXPECT_EQ(As("ann", {"acl", path, "--change", "operators"}).code, 75) << path;
     EXPECT_EQ(As("anne", {"acl", path, "--change", "operators", "--no-recursive"}).code, 0) << path;
-    EXPECT_EQ(As("ann", {"acl", path, "--change", "operators"}).code, 77) << path;
+    EXPECT_EQ(As("ann", {"acl", path, "--change", "operators", "--no-recursive"}).code, 77) << path;
   }
 }
 
@@ -186,9 +186,24 @@ TEST_F(AclTest, ANameThatNodesBelowShareIsReplacedOnlyWithAnOption) {
   EXPECT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "operators"}).err.find("bramah: shared_acl: "), 0U);
   ASSERT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "operators", "--no-recursive"}).code, 0);
   EXPECT_EQ(As("eve", {"cat", "/ls/demo/d/f"}).code, 0);
-  ASSERT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "team", "--no-recursive"}).code, 0);
   ASSERT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "operators", "--recursive"}).code, 0);
   EXPECT_EQ(As("eve", {"cat", "/ls/demo/d/f"}).code, 77);
+}
+
+TEST_F(AclTest, ARepeatedCommandFinishesATreeWhateverItsTopHas) {
+  ASSERT_NO_FATAL_FAILURE(Up({"-n", "1", "--", "--operators", "ann"}));
+  ASSERT_EQ(As("ann", {"put", "/ls/demo/acl/team", "ann eve"}).code, 0);
+  for (const char* const file : {"/ls/demo/d/open", "/ls/demo/d/own"}) ASSERT_EQ(Run({"put", "--parents", file, "1"}).code, 0);
+  ASSERT_EQ(As("ann", {"acl", "/ls/demo/d/own", "--read", "team"}).code, 0);
+  ASSERT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "operators", "--no-recursive"}).code, 0);
+  EXPECT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "operators"}).err.find("bramah: shared_acl: /ls/demo/d/own "), 0U);
+  ASSERT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "operators", "--keep-restricted"}).code, 0);
+  EXPECT_EQ(As("eve", {"cat", "/ls/demo/d/open"}).code, 77);
+  EXPECT_EQ(As("eve", {"acl", "/ls/demo/d/open", "--read", "everyone"}).code, 77);
+  EXPECT_EQ(As("eve", {"cat", "/ls/demo/d/own"}).code, 0);
+  ASSERT_EQ(As("ann", {"acl", "/ls/demo/d", "--read", "operators", "--recursive"}).code, 0);
+  EXPECT_EQ(As("eve", {"cat", "/ls/demo/d/own"}).code, 77);
+  EXPECT_EQ(As("ann", {"acl", "/ls/demo", "--read", "operators", "--recursive"}).code, 64);
 }
 
 TEST_F(AclTest, EveryWayToWriteAListRefusesWhatIsNoName) {

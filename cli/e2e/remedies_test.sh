@@ -60,7 +60,7 @@ with_a_cell() {
 # Without a quorum, no member can be replaced.
 advises_recovery() {
   bramah status > said 2>&1 || true
-  grep -F 'replica 2 is unreachable' said | grep -F '"Permanent loss of quorum"'
+  grep -F 'restore the cell from replica 1' said | grep -F '"Moves, copies and loss of quorum"' && ! grep -F 'bramah members' said
 }
 
 # Root may read any file, so the replica then runs as another user.

@@ -55,8 +55,9 @@ std::optional<Failure> CloseBypasses(const AclReader& acls, const std::string& p
                                      Closure* closure) {
   closure->names = names;
   const absl::StatusOr<Stat> node = acls.GetStat(path);
-  // The cell refuses these calls with a better error.
-  if (absl::IsNotFound(node.status()) || !acls.MayChangeAcl(path)) return std::nullopt;
+  // The cell refuses these calls with a better error, unless the caller finishes a command that has given the node away.
+  if (absl::IsNotFound(node.status())) return std::nullopt;
+  force = force || !acls.MayChangeAcl(path);
   const std::string change = node.ok() ? node->acl.change : "";
   const std::string owners = OwnersOf(acls, names, change);
   for (const std::string& acl : std::set{names.read, names.write, names.change}) {

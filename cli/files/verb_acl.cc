@@ -33,6 +33,7 @@ struct AclArgs {
   std::optional<uint64_t> if_generation;
   bool force = false;
   bool recursive = false;
+  bool keep_restricted = false;
   bool only = false;
 
   bool sets() const { return !acl.read.empty() || !acl.write.empty() || !acl.change.empty(); }
@@ -101,12 +102,8 @@ void TellAlso(const Context& context, const std::string& what) {
   if (!context.json) std::fprintf(stderr, "also %s\n", OneLine(what).c_str());
 }
 
-// The library's remedies name its own options.
-Failure FailureOfTree(const absl::Status& status) {
-  Failure failure = FailureOf(status);
-  if (failure.code == "shared_acl") failure.remedy = "add --recursive for the whole tree, or --no-recursive for this node alone";
-  if (failure.code == "denied_below") failure.remedy = "ask its owner, or add --force to leave such nodes out";
-  return failure;
+std::string NodesBelow(uint64_t count, const std::string& name) {
+  return std::to_string(count) + (count == 1 ? " node below " : " nodes below ") + name;
 }
 
 // Sets the names, and closes the ways around them. `generation`: receives the node's new one.
@@ -120,11 +117,12 @@ std::optional<Failure> Set(const Context& context, Session& session, const AclRe
     const absl::Status status = SetOne(session, name, closure.names, args.if_generation, generation);
     if (!status.ok()) return FailureOf(status);
   } else {
-    const absl::StatusOr<uint64_t> below =
-        SetTreeAcl(session, name, closure.names, {args.recursive, args.force, args.if_generation, generation});
-    if (!below.ok()) return FailureOfTree(below.status());
-    if (*below > 0)
-      TellAlso(context, "set the names of " + std::to_string(*below) + (*below == 1 ? " node" : " nodes") + " below " + name);
+    uint64_t skipped = 0;
+    const TreeAclOptions options{args.recursive, args.force, args.if_generation, generation, args.keep_restricted, &skipped};
+    const absl::StatusOr<uint64_t> below = SetTreeAcl(session, name, closure.names, options);
+    if (!below.ok()) return FailureOf(below.status());
+    if (*below > 0) TellAlso(context, "set the names of " + NodesBelow(*below, name));
+    if (skipped > 0) Warn(context, "left out " + NodesBelow(skipped, name) + ", whose ACL you may not change", "ask the owner");
   }
   if (closure.names.change != args.acl.change) TellAlso(context, "set --change " + closure.names.change + ", which was everyone");
   for (const auto& [list, names] : closure.lists) {
@@ -189,20 +187,24 @@ void AddAclVerb(CLI::App& app, Context& context) {
       ->check(named)
       ->type_name("NAME");
   verb->add_option("--change", args->acl.change, "ACL for changing the node's ACL names")->check(named)->type_name("NAME");
-  verb->add_option("--if-generation", args->if_generation, "Apply only if the ACL generation is N")->type_name("N");
+  verb->add_option("--if-generation", args->if_generation, "Apply only if the ACL generation is N; omit it to finish a run")
+      ->type_name("N");
   CLI::Option* const recursive =
-      verb->add_flag("-r,--recursive", args->recursive, "Also replace the node's former names on the nodes below it");
+      verb->add_flag("-r,--recursive", args->recursive, "Replace every name on the nodes below, not only 'everyone'");
+  CLI::Option* const keep = verb->add_flag("--keep-restricted", args->keep_restricted, "Keep the other names of the nodes below");
+  keep->excludes(recursive);
   verb->add_flag("--no-recursive", args->only, "Change no node below it, even if that stays open to everyone")
-      ->excludes(recursive);
-  verb->add_flag("--force", args->force, "Set the names even if that locks you out, or leaves a way around them");
+      ->excludes(recursive, keep);
+  verb->add_flag("--force", args->force, "Skip nodes that you may not change, and accept a lock-out or a way around the names");
   verb->footer(
       "An ACL is the cell's file /acl/NAME, which lists principals separated by spaces or line breaks. 'everyone' and\n"
       "'nobody' need no file. A missing file counts as an empty list. New nodes inherit their directory's ACL names.\n"
       "Rights are checked at every call, event and grant; a holder keeps its lock.\n\n"
-      "A restriction leaves no way around it. It also applies to the nodes below that have 'everyone' for that right. If\n"
-      "everyone may change the node's ACL names or edit a list that you name, that is restricted too.\n"
-      "Exit 77: permission denied. Exit 75: nodes below share a name that you replace; a way around would remain; or nobody\n"
-      "could undo the change, or you could not and the node is the root, /acl or an ACL file.");
+      "The names go to the node and to all nodes below it. If one of those has another name than 'everyone', nothing\n"
+      "changes until an option says what becomes of it. Run an interrupted command again to finish it. A restriction leaves\n"
+      "no way around it: if everyone may change a node's ACL names or edit a list that you name, that is restricted too.\n"
+      "Exit 77: permission denied. Exit 75: a node below has another name; a way around would remain; or nobody could undo\n"
+      "the change, or you could not and the node is the root, /acl or an ACL file.");
   verb->callback([args, &context] { context.run = [args, &context] { return RunAcl(context, *args); }; });
 }
 

@@ -12,7 +12,6 @@
 #include "cli/client/library.h"
 #include "cli/files/batch_script.h"
 #include "cli/client/lock_out.h"
-#include "cli/files/held_locks.h"
 #include "cli/files/verbs.h"
 #include "net_real/base/input.h"
 #include "nlohmann/json.hpp"
@@ -26,7 +25,8 @@ using nlohmann::ordered_json;
 
 constexpr size_t kScriptBytesMax = 64 << 20;  // of the largest batch that the cell may take: every part as large as it can be
 
-bool ByHandle(const v1::Command& part) { return part.path().empty(); }
+// A removal goes by path, so that the cell refuses it while the lock is held.
+bool ByHandle(const v1::Command& part) { return part.path().empty() && part.kind() != v1::DELETE; }
 
 std::string TargetOf(const BatchLine& line) { return FormatGlobalName(line.target.cell, line.target.path); }
 std::string InLine(const BatchLine& line) { return " (line " + std::to_string(line.number) + ")"; }
@@ -90,7 +90,7 @@ std::optional<Failure> OpenNodes(Session& session, const BatchScript& script, Ha
   return std::nullopt;
 }
 
-void AddLine(const BatchLine& line, const Handles& handles, Batch* batch) {
+void AddLine(const BatchLine& line, const Handles& handles, bool force, Batch* batch) {
   const v1::Command& part = line.part;
   const std::string name = TargetOf(line);
   const auto handle = handles.find(line.target.path);
@@ -111,17 +111,17 @@ void AddLine(const BatchLine& line, const Handles& handles, Batch* batch) {
       break;
     case v1::SET_CONTENTS: batch->Write(handle->second, part.contents()); break;
     case v1::ADD: batch->Add(handle->second, part.delta()); break;
-    default: batch->Remove(handle->second);
+    default: batch->Remove(name, {.force = force});
   }
   batch->Named(Where(line));
 }
 
-Batch BatchOf(const BatchScript& script, const Handles& handles) {
+Batch BatchOf(const BatchScript& script, const Handles& handles, bool force) {
   Batch batch;
-  for (const BatchLine& line : script.guards) AddLine(line, handles, &batch);
-  for (const BatchLine& line : script.parts) AddLine(line, handles, &batch);
+  for (const BatchLine& line : script.guards) AddLine(line, handles, force, &batch);
+  for (const BatchLine& line : script.parts) AddLine(line, handles, force, &batch);
   if (!script.otherwise.empty()) batch.Otherwise();
-  for (const BatchLine& line : script.otherwise) AddLine(line, handles, &batch);
+  for (const BatchLine& line : script.otherwise) AddLine(line, handles, force, &batch);
   return batch;
 }
 
@@ -159,12 +159,10 @@ std::optional<Failure> Make(const Context& context, const BatchScript& script, c
   for (const BatchLine* line : all) {
     if (auto failure = FindAmbiguity(*session, *line)) return failure;
     if (auto failure = force ? std::nullopt : FindLockOut(context, *session, *line)) return failure;
-    if (force || line->part.kind() != v1::DELETE) continue;
-    if (auto failure = RefuseHeldLock(*session, TargetOf(*line), /*below=*/false, sequencer)) return failure;
   }
   Handles handles;
   if (auto failure = OpenNodes(*session, script, &handles)) return failure;
-  Batch batch = BatchOf(script, handles);
+  Batch batch = BatchOf(script, handles, force);
   if (sequencer.has_value()) batch.IfHeld(*sequencer);
   const absl::StatusOr<Batch::Result> result = batch.Commit(*session);
   if (!result.ok()) return FailureOf(result.status());

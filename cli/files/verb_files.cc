@@ -16,7 +16,6 @@
 #include "bramah/recipes.h"
 #include "cli/client/library.h"
 #include "cli/client/lock_out.h"
-#include "cli/files/held_locks.h"
 #include "cli/files/verbs.h"
 #include "cli/process/loop.h"
 #include "core/base/problem.h"
@@ -245,10 +244,10 @@ Failure FailureOfRemoval(const absl::Status& status) {
 
 int Remove(const Context& context, const FileArgs& args, const std::string& name, Session& session) {
   if (auto failure = CheckLockOut(context, args, name, session, std::nullopt)) return Report(context, *failure);
-  if (auto failure = args.force ? std::nullopt : RefuseHeldLock(session, name, /*below=*/false, args.sequencer))
-    return Report(context, *failure);
-  const absl::Status removed =
-      args.sequencer.has_value() ? Batch().IfHeld(*args.sequencer).Remove(name).Commit(session).status() : session.Remove(name);
+  const RemoveOptions options{.force = args.force};
+  const absl::Status removed = args.sequencer.has_value()
+                                   ? Batch().IfHeld(*args.sequencer).Remove(name, options).Commit(session).status()
+                                   : session.Remove(name, options);
   if (!removed.ok()) return Report(context, FailureOfRemoval(removed));
   if (context.json) Print({{"path", args.path}, {"removed", true}});
   WarnOfList(context, name, "");
@@ -261,11 +260,10 @@ int RemoveRecursively(const Context& context, const FileArgs& args, const std::s
   // If this is the directory of ACLs, it contains the list of those who may write it.
   const std::string writers = name + "/" + (top.ok() ? top->acl.write : "");
   if (auto failure = CheckLockOut(context, args, writers, session, std::nullopt)) return Report(context, *failure);
-  if (auto failure = args.force ? std::nullopt : RefuseHeldLock(session, name, /*below=*/true, args.sequencer))
-    return Report(context, *failure);
   const bool has_operators = session.GetStat(name + "/operators").ok();
+  const RemoveOptions options{.force = args.force};
   const absl::StatusOr<uint64_t> removed =
-      args.sequencer.has_value() ? RemoveTreeIfHeld(session, name, *args.sequencer) : RemoveTree(session, name);
+      args.sequencer.has_value() ? RemoveTreeIfHeld(session, name, *args.sequencer, options) : RemoveTree(session, name, options);
   if (!removed.ok()) {
     Failure failure = FailureOfRemoval(removed.status());
     if (top.ok()) failure.cause = "cannot remove all of " + name + ": " + failure.cause;

@@ -36,6 +36,7 @@ const char* Reason(const CoreEvent& event) {
     case v1::END_TAKEN_OVER: return "taken_over";
     case v1::END_UNACKNOWLEDGED: return "unacknowledged";
     case v1::END_BY_OPERATOR: return "by_operator";
+    case v1::END_ROLLED_BACK: return "rolled_back";
     default: return "unknown";
   }
 }

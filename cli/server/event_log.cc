@@ -26,9 +26,7 @@ std::string WhyRefused(const CoreEvent& event) {
     case v1::MIXED_CELLS:
       return peer + " belongs to another cell and is ignored; correct --members there or here, or after a restore, stop the " +
              "old cell's replicas";
-    case v1::OTHER_SITE:
-      return peer + " belongs to a copy of this cell, or only one of the two has moved, and is ignored; if the cell has moved, " +
-             "give all replicas the same --members, and replace one that has missed an earlier move";
+    case v1::OTHER_SITE: return peer + " belongs to a copy of this cell and is ignored; stop it, or see 'bramah members move'";
     case v1::OTHER_DIRECTORY:
       return failed +
              "one side is not using its recorded data directory, so it cannot vote or serve; start it on that directory, or if "
@@ -71,6 +69,11 @@ std::string StandingOf(const CoreEvent& event) {
   switch (event.reason) {
     case v1::STANDING_REMOVED:
       return "this replica was removed from the cell and neither votes nor serves; stop it, and remove its directory";
+    case v1::STANDING_DISPLACED:
+      return "this replica was started at another address than the cell has recorded for it, and waits; see 'bramah status'";
+    case v1::STANDING_REPLACED:
+      return "a restore of this cell answers at a member's address, so this replica neither votes nor serves; stop it and rename "
+             "its directory, or if that restore is only a drill, stop the drill and restart this replica";
     case v1::STANDING_NEVER_FOUND:
       return "the directory is empty and --never-found is set, so this replica will not bootstrap a cell; omit the option for "
              "a new cell, or if a disk was lost, see 'bramah members replace'";

@@ -16,6 +16,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "bramah/internal/version/version.h"
+#include "cli/base/member_list.h"
 #include "cli/base/wildcard.h"
 #include "cli/daemon/allocator.h"
 #include "cli/daemon/config_options.h"
@@ -44,17 +45,6 @@ namespace {
 
 const std::map<std::string, Durability> kDurabilities = {
     {"always", Durability::kAlways}, {"everysec", Durability::kEverySecond}, {"no", Durability::kNo}};
-
-void SetMembers(net_real::ServerOptions& options, const std::string& text) {
-  options.members.clear();
-  const std::vector<std::string> members = absl::StrSplit(text, ',', absl::SkipEmpty());
-  for (const std::string& member : members) {
-    const auto entry = ParseMemberEntry(member);
-    if (!entry.has_value() || !options.members.insert(*entry).second) {
-      throw CLI::ValidationError("--members", "'" + member + "' is not ID=host:port with a new ID");
-    }
-  }
-}
 
 std::string Principal(const char* option, const std::string& name) {
   if (IsPrincipalName(name)) return name;
@@ -244,7 +234,7 @@ void AddServerVerb(CLI::App& app, Context& context) {
   verb->add_option("--id", options->id, "This replica's member id")->required()->type_name("N");
   verb->add_option("--dir", options->directory, "Data directory; created if missing")->required()->type_name("DIR");
   verb->add_option_function<std::string>(
-          "--members", [options](const std::string& text) { SetMembers(*options, text); },
+          "--members", [options](const std::string& text) { options->members = ParseMemberList(text); },
           "All replicas; identical on each replica of a new cell; afterwards the cell's own list takes precedence")
       ->type_name("ID=HOST:PORT,...");
   auto join = std::make_shared<std::string>();

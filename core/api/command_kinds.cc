@@ -51,6 +51,8 @@ constexpr CommandKindRow kRows[] = {
     {v1::SET_CONTENTS_AT, Road::kEntry, Right::kWrite, kAt | Trait::kWritesNode, v1::FEATURE_PATHS, v1::SET_CONTENTS},
     {v1::ADD_AT, Road::kEntry, Right::kWrite, kAt | Trait::kWritesNode, v1::FEATURE_PATHS, v1::ADD},
     {v1::DELETE_AT, Road::kEntry, Right::kWrite, kAt | Trait::kTakesNodes, v1::FEATURE_PATHS, v1::DELETE},
+    {v1::DELETE_FREE_AT, Road::kEntry, Right::kWrite, kAt | Trait::kTakesNodes, v1::FEATURE_TREES, v1::DELETE},
+    {v1::SET_TREE_ACL, Road::kEntry, Right::kChangeAcl, 0, v1::FEATURE_TREES},
     {v1::GET_CONTENTS_AT, Road::kRead, Right::kRead, Trait::kAtPath, v1::FEATURE_READS, v1::GET_CONTENTS},
     {v1::GET_STAT_AT, Road::kRead, Right::kRead, Trait::kAtPath, v1::FEATURE_READS, v1::GET_STAT},
     {v1::READ_DIR_AT, Road::kRead, Right::kRead, Trait::kAtPath, v1::FEATURE_READS, v1::READ_DIR},

@@ -13,8 +13,8 @@ namespace bramah {
 // them.
 inline constexpr uint64_t kBaseline = 2 * v1::FEATURE_ANY_REPLICA - 1;
 // The bits that this release knows. A cell gets one beyond the baseline when all of its members have announced it.
-inline constexpr uint64_t kFeatures =
-    kBaseline | v1::FEATURE_GENERATIONS | v1::FEATURE_RIGHTS | v1::FEATURE_OWN_REMOVALS | v1::FEATURE_OPEN_LOCKS;
+inline constexpr uint64_t kFeatures = kBaseline | v1::FEATURE_GENERATIONS | v1::FEATURE_RIGHTS | v1::FEATURE_OWN_REMOVALS |
+                                      v1::FEATURE_OPEN_LOCKS | v1::FEATURE_TREES;
 
 constexpr bool HasBaseline(uint64_t features) { return (features & kBaseline) == kBaseline; }
 

@@ -6,6 +6,7 @@
 #include "core/api/command_kinds.h"
 #include "core/api/features.h"
 #include "core/api/path.h"
+#include "core/base/check.h"
 #include "core/base/hash.h"
 #include "core/base/probe.h"
 #include "core/raft/members.h"
@@ -15,12 +16,8 @@
 namespace bramah::backup {
 namespace {
 
-const cell::Limits& AnyLimits() {
-  static constexpr cell::Limits kLimits;
-  return kLimits;
-}
-
 constexpr uint64_t kSegmentBytes = 1 << 20;  // of the first one; the server makes its own
+constexpr int kReplacedCellsMax = 16;        // Every handshake names them.
 
 // The same kind of node, not counting what it holds.
 bool AreAlike(const cell::NodeView& a, const cell::NodeView& b) {
@@ -77,7 +74,7 @@ uint32_t FirstIncarnation(const std::vector<raft::Entry>& entries) {
 
 }  // namespace
 
-Backup::Backup() : cell(&AnyLimits(), 0) {}
+Backup::Backup() : cell(&kDefaultLimits, 0) {}
 
 std::optional<Problem> Read(std::string_view bytes, Backup& backup) {
   const std::optional<storage::OwnedSnapshot> found = storage::ReadSnapshotFile(bytes);
@@ -117,11 +114,11 @@ std::string Write(const Backup& backup) {
   return HeaderOf(part, backup.cell.name(), backup.from) + state;
 }
 
-std::optional<Problem> OfReplica(const storage::Inspection& found, Backup& backup) {
+std::optional<Problem> OfReplica(const storage::Inspection& found, Backup& backup, const cell::Limits& limits) {
   if (!found.identity.has_value())
     return Problem{"is not a replica's data directory, or has no readable identity file", "use another replica's directory"};
   backup.from = found.identity->member;
-  if (!found.snapshot.has_value()) backup.cell = cell::Cell(&AnyLimits(), FirstIncarnation(found.entries));
+  backup.cell = cell::Cell(&limits, found.snapshot.has_value() ? 0 : FirstIncarnation(found.entries));
   if (found.snapshot.has_value()) {
     backup.meta = found.snapshot->meta;
     if (!backup.cell.Load(found.snapshot->state.Whole().view())) {
@@ -164,7 +161,7 @@ Backup OfZnodes(zk::Store znodes, Position zxid, const std::string& cell, const 
   settings.set_incarnation(static_cast<uint32_t>(zxid.value() >> 48) + 1);
   backup.configuration = std::move(settings);
   backup.meta = {LogIndex(), Term(1), 0, backup.configuration.SerializeAsString()};
-  backup.cell = cell::Cell(&AnyLimits(), backup.configuration.incarnation());
+  backup.cell = cell::Cell(&kDefaultLimits, backup.configuration.incarnation());
   v1::Command founding;
   founding.set_kind(v1::NEW_EPOCH);
   founding.set_nonce_low(1);
@@ -208,27 +205,51 @@ std::optional<Founder> NextFounder(const Backup& backup, uint64_t clock_us, uint
 }
 
 std::vector<FileOp> Restore(Backup backup, const Founder& founder, uint64_t seed) {
+  BRAMAH_CHECK(founder.members.contains(founder.id.value()));
   Probes probes;
   raft::Snapshot snapshot;
   snapshot.meta = backup.meta;
+  v1::Configuration configuration = backup.configuration;
+  auto& replaces = *configuration.mutable_replaces();
+  if (backup.cell.id() != 0) {
+    replaces.Add(backup.cell.id());
+    if (replaces.size() > kReplacedCellsMax) replaces.erase(replaces.begin());
+    configuration.set_restored_after(backup.meta.index.value());
+  }
   const Duration opens_after = founder.wait == 0 ? 0 : founder.wait + snapshot.meta.cluster_time - backup.cell.time();
   snapshot.meta.index = backup.cell.BeginAnew(founder.origin, backup.meta.index, probes, opens_after);
-  v1::Configuration configuration = backup.configuration;
-  configuration.set_latest_member(founder.id.value());
+  configuration.set_latest_member(std::max(raft::LatestMember(configuration).value(), founder.members.rbegin()->first));
   configuration.set_incarnation(founder.incarnation);
   configuration.set_origin(founder.origin);
   configuration.clear_site();
   configuration.clear_requires_tls();
   configuration.set_opens_at_ns(founder.wait == 0 ? 0 : snapshot.meta.cluster_time + founder.wait);
   configuration.clear_members();
-  v1::Member& member = *configuration.add_members();
-  member.set_id(founder.id.value());
-  member.set_endpoint(founder.endpoint);
+  for (const auto& [id, endpoint] : founder.members) {
+    v1::Member& member = *configuration.add_members();
+    member.set_id(id);
+    member.set_endpoint(endpoint);
+  }
   snapshot.meta.configuration = configuration.SerializeAsString();
   std::string state;
   backup.cell.Save(&state);
   snapshot.state = Rope(Blob(state));
   return storage::Format({founder.cell, founder.id}, seed, kSegmentBytes, &snapshot).ops;
+}
+
+Version VersionOf(const Backup& backup) {
+  return {backup.cell.name(), backup.cell.id(), backup.configuration, backup.meta.term, backup.meta.index};
+}
+
+// Replicas on older copies of their directories reach a later term with fewer entries, so neither number may fall.
+Succession SuccessionOf(const Version& next, const Version& present) {
+  if (next.cell != present.cell) return Succession::kOtherCell;
+  const auto& ancestors = next.configuration.replaces();
+  if (!ancestors.empty() && *ancestors.rbegin() == present.cell_id)
+    return next.configuration.restored_after() >= present.index.value() ? Succession::kSameOrLater : Succession::kOlder;
+  if (std::ranges::contains(present.configuration.replaces(), next.cell_id)) return Succession::kOlder;
+  if (next.cell_id != present.cell_id || next.configuration.site() != present.configuration.site()) return Succession::kOtherCell;
+  return next.term >= present.term && next.index >= present.index ? Succession::kSameOrLater : Succession::kOlder;
 }
 
 std::vector<Difference> Compare(const Backup& first, const Backup& second) {

@@ -7,6 +7,7 @@
 #define BRAMAH_CORE_BACKUP_BACKUP_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +21,8 @@
 #include "core/wire/wire.pb.h"
 
 namespace bramah::backup {
+
+inline constexpr cell::Limits kDefaultLimits;
 
 struct Backup {
   Backup();
@@ -38,8 +41,8 @@ std::string Write(const Backup& backup);
 std::string HeaderOf(const v1::SnapshotChunk& part, std::string_view cell, ReplicaId from);
 
 // The state of one replica after the last entry of its log, committed or not: whoever was told that something is done may have been
-// told so because of any of them. As Read.
-std::optional<Problem> OfReplica(const storage::Inspection& found, Backup& backup);
+// told so because of any of them. As Read. `limits`: those of the replica; they outlive `backup`.
+std::optional<Problem> OfReplica(const storage::Inspection& found, Backup& backup, const cell::Limits& limits = kDefaultLimits);
 
 // A cell that has only these znodes, none with a zxid beyond `zxid`. `settings`: the times of its configuration. `operators`: as
 // in a cell's first NEW_EPOCH. Its secret is a placeholder, for a restored cell makes its own.
@@ -49,11 +52,11 @@ Backup OfZnodes(zk::Store znodes, Position zxid, const std::string& cell, const 
 // Sets `requires_tls` in the encoded configuration of a backup.
 void MarkAsOfTls(std::string& configuration);
 
-// The only replica of a new cell.
+// The replica of a new cell that has its state. The other members start empty, as founders do that come late.
 struct Founder {
   std::string cell;          // name
-  ReplicaId id;              // greater than any that the old cell had
-  std::string endpoint;
+  ReplicaId id;              // one of `members`
+  std::map<uint32_t, std::string> members;  // endpoints by id
   uint32_t incarnation = 0;  // greater than the backup's
   uint64_t origin = 0;       // greater than any position or generation of the old cell, and of earlier restores
   // For so long nobody is served: leases of the old cell may last. A cell is restored when the old one is stopped.
@@ -61,9 +64,9 @@ struct Founder {
 };
 // The founder with the smallest id and incarnation that exceed the backup's, and a wait that outlasts every lease of the old
 // cell. Its origin is the wall clock, in microseconds since 1970, unless the backup or `least_incarnation` << 48 is ahead of that
-// [D-80]. Name and endpoint are left to the caller. Returns nothing if the numbers have run out.
+// [D-80]. Name and members are left to the caller. Returns nothing if the numbers have run out.
 std::optional<Founder> NextFounder(const Backup& backup, uint64_t clock_us, uint32_t least_incarnation = 0);
-// The smallest that are allowed, as far as the backup tells.
+// The smallest that the old cell has not used, as far as the backup tells.
 ReplicaId NextMember(const Backup& backup);
 uint32_t NextIncarnation(const Backup& backup);
 
@@ -71,6 +74,24 @@ uint32_t NextIncarnation(const Backup& backup);
 // Nobody has a session, a handle, a lock or a sequencer there; what it gives out has greater numbers, and no replica of the old cell
 // fits [D-05]. `seed` must be random.
 std::vector<FileOp> Restore(Backup backup, const Founder& founder, uint64_t seed);
+
+// What a state is of, and how far it goes.
+struct Version {
+  std::string cell;  // name
+  uint64_t cell_id = 0;
+  v1::Configuration configuration;
+  Term term;
+  LogIndex index;
+};
+Version VersionOf(const Backup& backup);
+
+enum class Succession : uint8_t {
+  kSameOrLater,  // a state of the same cell that is not older, or of a cell that was restored from such a state
+  kOlder,
+  kOtherCell,
+};
+// What `next` is to `present`.
+Succession SuccessionOf(const Version& next, const Version& present);
 
 // What differs between two states, in order of paths. Those of znodes begin with "zookeeper:".
 struct Difference {

@@ -95,7 +95,7 @@ TEST_F(BackupTest, EveryDamagedByteAndEveryCutIsFound) {
 
 // [C-70]
 TEST_F(BackupTest, ARestoredCellHasTheNodesAndNothingOfThoseWhoUsedTheOldOne) {
-  const Founder founder{"new", ReplicaId(4), "h:1", cell::kTestIncarnation + 1, kClockUs, 60 * kSecond};
+  const Founder founder{"new", ReplicaId(4), {{4, "h:1"}}, cell::kTestIncarnation + 1, kClockUs, 60 * kSecond};
   const storage::Inspection found = Directory(Restore(Saved(), founder, 7));
   ASSERT_TRUE(found.refusals.empty()) << found.refusals.front().problem.Line();
   EXPECT_EQ(found.identity->cell, "new");
@@ -114,6 +114,45 @@ TEST_F(BackupTest, ARestoredCellHasTheNodesAndNothingOfThoseWhoUsedTheOldOne) {
   EXPECT_EQ(restored.configuration.members(0).id(), 4);
   EXPECT_EQ(NextMember(restored), ReplicaId(5));
   EXPECT_EQ(NextIncarnation(restored), cell::kTestIncarnation + 2);
+}
+
+TEST_F(BackupTest, ARestoreMayHaveAllMembersUnderTheirOldIdsAndNamesTheCellThatItReplaces) {
+  const Founder founder{"new", ReplicaId(2), {{1, "a:1"}, {2, "b:1"}}, cell::kTestIncarnation + 1, kClockUs};
+  Backup restored;
+  ASSERT_EQ(OfReplica(Directory(Restore(Saved(), founder, 7)), restored), std::nullopt);
+  ASSERT_EQ(restored.configuration.members_size(), 2);
+  EXPECT_EQ(restored.configuration.members(0).ShortDebugString(), R"(id: 1 endpoint: "a:1")");
+  EXPECT_EQ(NextMember(restored), ReplicaId(4)) << "the old cell had a replica 3";
+  ASSERT_EQ(restored.configuration.replaces_size(), 1);
+  EXPECT_EQ(restored.configuration.replaces(0), cell_.cell().id());
+  EXPECT_NE(restored.configuration.restored_after(), 0u);
+}
+
+TEST(BackupSuccession, OnlyALaterStateOrARestoreFollowsABackup) {
+  const auto version = [](const char* name, uint64_t id, uint64_t term, uint64_t index, uint64_t replaces = 0,
+                          uint64_t restored_after = 0) {
+    Version made{name, id, {}, Term(term), LogIndex(index)};
+    if (replaces != 0) made.configuration.add_replaces(replaces);
+    made.configuration.set_restored_after(restored_after);
+    return made;
+  };
+  const Version present = version("prod", 7, 4, 50, /*replaces=*/6);
+  Version copy = present;
+  copy.configuration.set_site(1);
+  const std::pair<Version, Succession> cases[] = {
+      {present, Succession::kSameOrLater},
+      {version("prod", 7, 5, 51), Succession::kSameOrLater},
+      {version("prod", 8, 5, 52, /*replaces=*/7, /*restored_after=*/50), Succession::kSameOrLater},
+      {version("prod", 8, 9, 99, /*replaces=*/7, /*restored_after=*/49), Succession::kOlder},
+      {version("prod", 7, 4, 49), Succession::kOlder},
+      {version("prod", 7, 5, 49), Succession::kOlder},
+      {version("prod", 7, 3, 60), Succession::kOlder},
+      {version("prod", 6, 9, 99), Succession::kOlder},
+      {version("prod", 8, 9, 99, /*replaces=*/6), Succession::kOtherCell},
+      {version("drill", 8, 9, 99, /*replaces=*/7), Succession::kOtherCell},
+      {copy, Succession::kOtherCell},
+  };
+  for (size_t i = 0; i < std::size(cases); ++i) EXPECT_EQ(SuccessionOf(cases[i].first, present), cases[i].second) << i;
 }
 
 // A young cell has no snapshot yet.
@@ -140,7 +179,7 @@ TEST_F(BackupTest, NoEntryBehindAGapIsApplied) {
   for (const bool has_snapshot : {false, true}) {
     for (const uint64_t missing : {0, 1}) {
       storage::Inspection found =
-          Directory(Restore(saved, {"new", ReplicaId(4), "h:1", cell::kTestIncarnation + 1, kClockUs}, 7));
+          Directory(Restore(saved, {"new", ReplicaId(4), {{4, "h:1"}}, cell::kTestIncarnation + 1, kClockUs}, 7));
       const LogIndex base = has_snapshot ? found.snapshot.value_or(raft::Snapshot()).meta.index : LogIndex();
       if (!has_snapshot) found.snapshot.reset();
       found.first = base.Next() + missing;
@@ -216,7 +255,7 @@ TEST_F(BackupTest, LockDelaysBeginWhenTheRestoredCellOpens) {
   cell_.Advance(kSavedAt);
   cell_.Apply(cell::Delayed(cell::OpenPath(session_, 4, 3, "/delayed", kFile), 10 * kSecond));
   cell_.Apply(cell::AcquireOf(session_, 5, 3, v1::EXCLUSIVE));
-  const Founder founder{"new", ReplicaId(4), "h:1", cell::kTestIncarnation + 1, kClockUs, 60 * kSecond};
+  const Founder founder{"new", ReplicaId(4), {{4, "h:1"}}, cell::kTestIncarnation + 1, kClockUs, 60 * kSecond};
   Backup restored;
   ASSERT_EQ(OfReplica(Directory(Restore(Saved(), founder, 7)), restored), std::nullopt);
   EXPECT_EQ(restored.cell.next_delay_end(), restored.configuration.opens_at_ns() + 10 * kSecond);

@@ -75,7 +75,7 @@
   X(kStaleStopped, "a replica stopped on evidence that its directory is an older copy") \
   X(kRemovalLearned, "a replica learned from evidence that it was removed") \
   X(kFeaturesRequired, "a cell required features of a member that it had never heard") \
-  X(kSiteRecorded, "the first leader of a moved or copied cell recorded its endpoints") \
+  X(kDisplaced, "a replica waited because it was started at another address than its recorded one") \
   X(kWindowFull, "a leader held back data because a link was full") \
   X(kChunkResent, "a leader sent a part of a snapshot again") \
   X(kClientRejected, "admission control rejected a client") \
@@ -116,6 +116,10 @@
   X(kWritesPacedForMember, "a master limited the rate of large writes for a member that was behind") \
   X(kStreamReplaced, "a client without a session took another of its dials for its stream") \
   X(kLockGrantedByOpen, "an Open acquired the lock of its node") \
+  X(kRemovalRefused, "a removal was refused because another session held the lock") \
+  X(kTreeWalkResumed, "a later step of a walk through a tree changed ACL names") \
+  X(kTreeStepCutShort, "a step through a tree stopped before a node that the master had not invalidated") \
+  X(kStoodAside, "a replica stood aside for a restore of its cell") \
   /* The end of the list. */
 
 namespace bramah {

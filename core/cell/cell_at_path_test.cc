@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <vector>
 
 #include "core/cell/testing/test_cell.h"
 
@@ -36,6 +37,31 @@ TEST_F(CellAtPath, WritesAddsAndRemovesInOneEntry) {
   EXPECT_EQ(Do(DeleteAt(me, ++seq, "/f")).code(), v1::OK);
   EXPECT_FALSE(cell.Exists("/f"));
   EXPECT_EQ(Do(DeleteAt(me, ++seq, "/f")).code(), v1::NOT_FOUND);
+}
+
+// [D-86]
+TEST_F(CellAtPath, ARemovalWithoutForceSparesTheHoldsOfOtherSessions) {
+  ASSERT_EQ(cell.Do(DeleteFreeAt(me, ++seq, "/f")), v1::UNSUPPORTED);
+  cell.Apply(NewEpoch({1, 2}));
+  cell.Apply(SetFeatures(v1::FEATURE_TREES));
+  ASSERT_EQ(cell.Do(AcquireOf(other, 2, 1, v1::SHARED)), v1::OK);
+  ASSERT_EQ(cell.Do(OpenPath(me, ++seq, 1, "/f", v1::OPEN_WRITE)), v1::OK);
+  const v1::Command fence = Guarded(GuardOf(me, 1), cell.Read(v1::GET_SEQUENCER, other, 1).sequencer());
+  const auto in_batch = [&](const std::vector<v1::Command>& guards) {
+    return cell.ApplyBatch(BatchOf(me, ++seq, guards, {DeleteFreeAt(me, 0, "/f")})).outcome.code();
+  };
+  EXPECT_EQ(cell.Do(DeleteFreeAt(me, ++seq, "/f")), v1::LOCK_CONFLICT);
+  EXPECT_EQ(in_batch({}), v1::LOCK_CONFLICT);
+  ASSERT_EQ(cell.Do(AcquireOf(me, ++seq, 1, v1::SHARED)), v1::OK);
+  EXPECT_EQ(in_batch({fence}), v1::LOCK_CONFLICT) << "a sequencer that two holders share names neither";
+  ASSERT_EQ(cell.Do(ReleaseOf(me, ++seq, 1)), v1::OK);
+  EXPECT_EQ(in_batch({fence}), v1::OK);
+}
+
+TEST_F(CellAtPath, ASessionMayRemoveTheLockThatItHolds) {
+  cell.Apply(SetFeatures(v1::FEATURE_TREES));
+  ASSERT_EQ(cell.Do(AcquireOf(other, 2, 1, v1::EXCLUSIVE)), v1::OK);
+  EXPECT_EQ(cell.Do(DeleteFreeAt(other, 3, "/f")), v1::OK);
 }
 
 TEST_F(CellAtPath, MakesAFileOnlyIfAsked) {

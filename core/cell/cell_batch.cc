@@ -91,7 +91,7 @@ Cell::BatchPlan Cell::PlanOf(const session::Session& session, const v1::Command&
   }
   plan.failed = 0;
   plan.parts = plan.guarded ? &batch.parts() : &batch.otherwise();
-  JudgeParts(session, plan);
+  JudgeParts(session, batch, plan);
   return plan;
 }
 
@@ -109,14 +109,14 @@ v1::Code Cell::JudgeGuard(const session::Session& session, const v1::Command& gu
   return is(!guard.equals() || guard.contents() == found.node->contents.view());
 }
 
-void Cell::JudgeParts(const session::Session& session, BatchPlan& plan) const {
+void Cell::JudgeParts(const session::Session& session, const v1::Command& batch, BatchPlan& plan) const {
   absl::btree_set<std::string> made;
   absl::btree_set<Position> changed;
   absl::btree_map<Position, size_t> children;  // to be made, by directory
   size_t growth = 0;
   const auto judge = [&](const v1::Command& part) {
     v1::Outcome told;
-    const v1::Code code = Judge(session, part, told);
+    const v1::Code code = Judge(session, part, told, batch);
     if (code != v1::OK) return code;
     growth += GrowthOf(session, part);
     if (!HasRoom(growth)) return v1::CELL_FULL;

@@ -11,16 +11,11 @@
 #include "core/api/command_kinds.h"
 #include "core/api/path.h"
 #include "core/cell/cell.h"
+#include "core/cell/command_check.h"
 #include "core/session/check_digits.h"
 
 namespace bramah::cell {
 namespace {
-
-// Names that a command leaves out are not set.
-bool AreAclNames(const v1::Command& command) {
-  const auto good = [](const std::string& name) { return name.empty() || IsCellName(name); };
-  return good(command.acl_read()) && good(command.acl_write()) && good(command.acl_change());
-}
 
 // Exactly as std::to_string writes it.
 std::optional<int64_t> ParseNumber(std::string_view text) {
@@ -252,10 +247,12 @@ void Cell::Close(Entry& entry, bool lost) {
 void Cell::Change(Entry& entry) {
   const v1::Code code = Judge(*entry.session, entry.command, entry.outcome());
   SOMETIMES(entry.probes, kGuardRefused, code == v1::SEQUENCER_INVALID);
+  SOMETIMES(entry.probes, kRemovalRefused, code == v1::LOCK_CONFLICT);
   code == v1::OK ? Perform(entry) : entry.Refuse(code);
 }
 
-v1::Code Cell::Judge(const session::Session& session, const v1::Command& change, v1::Outcome& outcome) const {
+v1::Code Cell::Judge(const session::Session& session, const v1::Command& change, v1::Outcome& outcome,
+                     const v1::Command& batch) const {
   if (change.kind() == v1::CREATE) {
     const lock::Node* parent = nullptr;
     if (const v1::Code fault = FaultOfPath(change.path()); fault != v1::OK) return fault;
@@ -278,7 +275,7 @@ v1::Code Cell::Judge(const session::Session& session, const v1::Command& change,
     case v1::SET_ACL:
       return JudgeSetAcl(found, session, change, outcome);
     default:
-      return JudgeDelete(found, session, change, outcome);
+      return JudgeDelete(found, session, change, outcome, batch);
   }
 }
 
@@ -319,14 +316,28 @@ v1::Code Cell::JudgeSetAcl(const Found& found, const session::Session& session, 
 }
 
 v1::Code Cell::JudgeDelete(const Found& found, const session::Session& session, const v1::Command& change,
-                           v1::Outcome& outcome) const {
+                           v1::Outcome& outcome, const v1::Command& batch) const {
   if (!Allows(found.node->acl->names.write, session)) return v1::PERMISSION_DENIED;
   if (found.node->instance == tree_.root()) return v1::ROOT_IS_PERMANENT;
   if (change.compare() && Knows(v1::FEATURE_LOCKS) && change.generation() != found.node->content_generation) {
     outcome.set_content_generation(found.node->content_generation);
     return v1::GENERATION_MISMATCH;
   }
-  return found.node->children().empty() ? v1::OK : v1::NOT_EMPTY;
+  if (!found.node->children().empty()) return v1::NOT_EMPTY;
+  return change.kind() == v1::DELETE_FREE_AT && IsHeldByOthers(*found.node, session.id(), batch) ? v1::LOCK_CONFLICT : v1::OK;
+}
+
+// The holders of a shared lock all have the same sequencer, so that names a hold only if there is no other.
+bool Cell::IsHeldByOthers(const lock::Node& node, SessionId session, const v1::Command& batch) const {
+  const auto& holders = node.lock.holders();
+  const bool can_be_named = node.lock.mode() == v1::EXCLUSIVE || holders.size() == 1;
+  return std::ranges::any_of(holders, [&](const auto& holder) {
+    const auto names_hold = [&, &hold = holder.second](const v1::Command& guard) {
+      const std::optional<Sequencer> named = Verify(guard.sequencer());
+      return named && named->instance == node.instance && named->generation == hold.generation && named->permit == hold.permit;
+    };
+    return holder.first.session != session && !(can_be_named && std::ranges::any_of(batch.guards(), names_hold));
+  });
 }
 
 void Cell::Perform(Entry& entry) {
@@ -344,7 +355,7 @@ void Cell::Perform(Entry& entry) {
       return Write(entry, node, std::to_string(sum));
     }
     case v1::SET_ACL:
-      return SetAcl(entry, node);
+      return SetAcl(entry, node, Changed(node.acl, change));
     default:
       TakeNode(node, entry);
       entry.applied.effect = true;
@@ -378,8 +389,8 @@ void Cell::Write(Entry& entry, lock::Node& node, std::string_view contents) {
   entry.applied.effect = true;
 }
 
-void Cell::SetAcl(Entry& entry, lock::Node& node) {
-  tree_.SetAcl(node, Changed(node.acl, entry.command));
+void Cell::SetAcl(Entry& entry, lock::Node& node, lock::AclPtr acl) {
+  tree_.SetAcl(node, std::move(acl));
   ++node.acl_generation;
   tree_.Refresh(node);
   entry.applied.acl_changes.push_back({std::string(node.path.view())});
@@ -387,9 +398,9 @@ void Cell::SetAcl(Entry& entry, lock::Node& node) {
   entry.applied.effect = true;
 }
 
-// Locks are advisory, so that others hold this one does not keep the node. They have heard of it before the entry was proposed,
-// or have lapsed; what they sent under the lock may be under way, so it is lost to them. Another session may
-// have begun work that lasts as long as its lease was certain, so its lock-delay begins after that [D-86].
+// The holders of the lock have heard of the removal before the entry was proposed, or have lapsed. What they sent under the lock
+// may be under way, so it is lost to them. Another session may have begun work that lasts as long as its lease was
+// certain, so its lock-delay begins after that [D-86].
 void Cell::TakeNode(lock::Node& node, Entry& entry) {
   for (const auto& [owner, hold] : node.lock.holders()) {
     if (owner == entry.owner()) continue;

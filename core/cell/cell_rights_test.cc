@@ -91,6 +91,7 @@ std::vector<RightsOfCall> CallsOf(const EvesCell& world) {
       {kToRead, guarded(is_unchanged)},
       {kToWrite, AcquireOf(eve, kSeq, kOfFile, v1::EXCLUSIVE)},
       {kToWrite, BatchOf(eve, kSeq, {}, {MakePath(eve, "/d/new")})},
+      {kToChange, TreeAclOf(eve, kSeq, "/d/f", {"everyone", "", ""})},
       {0, CloseOf(eve, kSeq, kOfFile)},
       {0, PoisonOf(eve, kSeq, kOfFile)},
   };
@@ -102,6 +103,7 @@ std::vector<RightsOfCall> CallsOf(const EvesCell& world) {
            {kToRead | kToWrite, AddAt(eve, 0, "/d/f", 0)},
            {kToWrite, DeleteOf(eve, 0, kOfFile)},
            {kToWrite, DeleteAt(eve, 0, "/d/f")},
+           {kToWrite, DeleteFreeAt(eve, 0, "/d/f")},
            {kToChange, SetAclOf(eve, 0, kOfFile, {"everyone", "", ""})},
        }) {
     calls.push_back({change.needs, BatchOf(eve, kSeq, {}, {change.command})});

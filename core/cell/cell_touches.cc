@@ -82,6 +82,10 @@ void Cell::TouchedBy(const v1::Command& command, const session::Session* session
   if (command.kind() == v1::END_SESSION) return TouchedByEnd(*session, touches);
   if (command.kind() == v1::OPEN) return TouchedByOpen(command, touches);
   if (command.kind() == v1::BATCH) return TouchedByBatch(command, *session, time, touches);
+  if (command.kind() == v1::SET_TREE_ACL) {
+    for (const TreeStep::Change& change : PlanTreeStep(*session, command).changes) TouchedByNames(*change.node, touches);
+    return;
+  }
   if (Has(command.kind(), Trait::kAtPath)) {
     if (Judge(*session, command, unused_) == v1::OK) TouchedByPart(command, *session, time, touches);
     return;
@@ -104,13 +108,11 @@ void Cell::TouchedOnHandle(const v1::Command& command, const session::Session& s
     case v1::ADD:
       if (node.HasContents()) TouchedByWrite(command, node, touches);
       return;
-    case v1::SET_ACL: {
-      if (command.compare() && command.generation() != node.acl_generation) return;
-      const bool ends_waits = Knows(v1::FEATURE_RIGHTS) && !node.lock.waiters().empty();
-      return Add(touches, node.instance, v1::CACHE_STAT | (ends_waits ? v1::CACHE_LOCK_STATE : 0));
-    }
+    case v1::SET_ACL:
+      if (!command.compare() || command.generation() == node.acl_generation) TouchedByNames(node, touches);
+      return;
     case v1::DELETE:
-      if (v1::Outcome unused; JudgeDelete({v1::OK, &handle, &node}, session, command, unused) == v1::OK) {
+      if (v1::Outcome unused; JudgeDelete({v1::OK, &handle, &node}, session, command, unused, command) == v1::OK) {
         TouchedByTaking(node, session.id(), touches);
       }
       return;
@@ -135,6 +137,11 @@ void Cell::TouchedByPart(const v1::Command& part, const session::Session& sessio
   if (ActOf(part.kind()) == v1::DELETE) return TouchedByTaking(*node, SessionId(), touches);
   if (Has(part.kind(), Trait::kOnHandle)) return TouchedOnHandle(part, session, *HandleOf(session, part), *node, time, touches);
   TouchedByWrite(part, *node, touches);
+}
+
+void Cell::TouchedByNames(const lock::Node& node, Touches& touches) const {
+  const bool ends_waits = Knows(v1::FEATURE_RIGHTS) && !node.lock.waiters().empty();
+  Add(touches, node.instance, v1::CACHE_STAT | (ends_waits ? v1::CACHE_LOCK_STATE : 0));
 }
 
 // An ADD has no contents, so it counts as taking everybody off a list.

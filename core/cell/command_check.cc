@@ -50,6 +50,12 @@ bool IsAtPath(const v1::Command& command) {
   return command.handle() == 0 && (command.open_flags() & ~flags) == 0 && command.permits() == 0 && command.sequencer().empty();
 }
 
+bool IsOfTree(const v1::Command& command) {
+  constexpr uint32_t kExclusive = v1::TREE_REPLACE | v1::TREE_KEEP;
+  const uint32_t flags = command.tree_flags();
+  return command.handle() == 0 && command.sequencer().empty() && flags < 2 * v1::TREE_CHECK && (flags & kExclusive) != kExclusive;
+}
+
 // What a Batch may change: nodes, through handles, by their names or by creating them. No part is a Batch.
 bool IsPart(const v1::Command& batch, const v1::Command& part) {
   if (part.session() != batch.session() || part.guards_size() + part.parts_size() + part.otherwise_size() > 0) return false;
@@ -63,6 +69,7 @@ bool IsPart(const v1::Command& batch, const v1::Command& part) {
     case v1::SET_CONTENTS_AT:
     case v1::ADD_AT:
     case v1::DELETE_AT:
+    case v1::DELETE_FREE_AT:
       return IsAtPath(part);
     case v1::CREATE:
       return part.handle() == 0 && part.events() == 0 && part.lock_delay_ns() == 0 && IsOpen(part) &&
@@ -83,6 +90,11 @@ bool IsBatch(const v1::Command& batch) {
 }
 
 }  // namespace
+
+bool AreAclNames(const v1::Command& command) {
+  const auto good = [](const std::string& name) { return name.empty() || IsCellName(name); };
+  return good(command.acl_read()) && good(command.acl_write()) && good(command.acl_change());
+}
 
 bool WellFormed(const v1::Command& command) {
   if (command.sequencer().size() > kSequencerBytesMax) return false;
@@ -120,7 +132,10 @@ bool WellFormed(const v1::Command& command) {
     case v1::SET_CONTENTS_AT:
     case v1::ADD_AT:
     case v1::DELETE_AT:
+    case v1::DELETE_FREE_AT:
       return numbered && IsAtPath(command);
+    case v1::SET_TREE_ACL:
+      return numbered && IsOfTree(command);
     case v1::ACQUIRE:
       return on_handle && (command.mode() == v1::SHARED || command.mode() == v1::EXCLUSIVE);
     case v1::RELEASE:

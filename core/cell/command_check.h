@@ -14,6 +14,9 @@ inline constexpr uint32_t kAllEvents = 63;
 
 bool WellFormed(const v1::Command& command);
 
+// Whether each ACL name that the command gives is valid.
+bool AreAclNames(const v1::Command& command);
+
 }  // namespace bramah::cell
 
 #endif  // BRAMAH_CORE_CELL_COMMAND_CHECK_H_

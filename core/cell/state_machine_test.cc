@@ -54,7 +54,7 @@ constexpr v1::Code kCodes[] = {
     v1::TOO_MANY_HANDLES, v1::CELL_FULL, v1::OUT_OF_BOUNDS, v1::NOT_A_NUMBER, v1::ROOT_IS_PERMANENT, v1::CANCELLED,
     v1::SESSION_EXPIRED, v1::NOT_WRITABLE, v1::LOCK_DELAYED, v1::MALFORMED,
     v1::SEQUENCER_INVALID, v1::BAD_SEQUENCER, v1::PERMISSION_DENIED, v1::TOO_MANY_PERMITS, v1::GUARD_FAILED,
-    v1::PARTS_OVERLAP};
+    v1::PARTS_OVERLAP, v1::OTHER_ACL_BELOW, v1::DENIED_BELOW};
 constexpr v1::EventKind kKinds[] = {v1::EVENT_CONTENTS, v1::EVENT_CHILDREN, v1::EVENT_HANDLE_INVALID, v1::EVENT_LOCK_ACQUIRED,
                                     v1::EVENT_LOCK_REQUESTED, v1::EVENT_LOCK_RELEASED};
 constexpr v1::CommandKind kDenied[] = {v1::CREATE_SESSION, v1::OPEN, v1::SET_ACL, v1::DELETE,
@@ -75,6 +75,8 @@ Limits SmallLimits() {
   limits.children_max = 6;
   limits.results_per_session_max = 16;
   limits.bytes_max = 60;
+  limits.tree_visits_max = 4;
+  limits.tree_changes_max = 3;
   return limits;
 }
 
@@ -128,7 +130,7 @@ class Walk {
   // What ACL names mean at first, so that few steps are needed to be listed or not.
   void MakeAcls() {
     StepClient maker;
-    Apply(maker, SetFeatures(v1::FEATURE_PATHS | v1::FEATURE_SECRETS));
+    Apply(maker, SetFeatures(v1::FEATURE_PATHS | v1::FEATURE_SECRETS | v1::FEATURE_TREES));
     Apply(maker, Create(++nonces_, "maker"));
     Apply(maker, OpenPath(maker.session, 1, 1, "/acl", v1::OPEN_MAY_CREATE | v1::OPEN_DIRECTORY));
     Apply(maker, OpenPath(maker.session, 2, 2, "/acl/few", v1::OPEN_MAY_CREATE, Listing(2)));
@@ -176,6 +178,7 @@ class Walk {
     RC_ASSERT(refused.decisions.empty());
     RC_ASSERT(refused.notices.empty());
     if (command.kind() == v1::EXPIRE_LOCK_DELAYS) return;  // ends those of nodes that are gone
+    if (command.kind() == v1::SET_TREE_ACL) return;        // stops before its first change
     RC_ASSERT(v1::Code_Name(refused.outcome.code()) == v1::Code_Name(v1::RECHECK));
     RC_ASSERT(!refused.effect);
     RC_ASSERT(after.delays == view_.delays);

@@ -501,6 +501,7 @@ void Client::State::OnReply(const v1::Reply& reply, Effects& out) {
   if (outcome.code() == v1::NOT_MASTER) return connection.NotMaster(now, reply.located(), out);
   if (!session.alive() || !calls.Waits(reply.id())) return;
   calls.OnAnswered(now, reply.id(), reply.crowded());
+  if (reply.applied_index() != 0) session.Saw(epoch, reply.applied_index());
   // What an earlier master saw may be older than what was missed since.
   if (calls.IsLook(reply.id()) && epoch < session.epoch()) return;
   switch (outcome.code()) {

@@ -3,7 +3,7 @@
 //
 // Calls (Command.kind): OPEN_SESSION, END_SESSION, OPEN, CLOSE, POISON, SET_CONTENTS, SET_ACL, ADD, DELETE, BATCH, ACQUIRE,
 // RELEASE, GET_CONTENTS, GET_STAT, READ_DIR, GET_SEQUENCER, SET_SEQUENCER, CHECK_SEQUENCER, SET_CONTENTS_AT, ADD_AT, DELETE_AT,
-// GET_CONTENTS_AT, GET_STAT_AT, READ_DIR_AT, GET_LOCKS.
+// DELETE_FREE_AT, SET_TREE_ACL, GET_CONTENTS_AT, GET_STAT_AT, READ_DIR_AT, GET_LOCKS.
 // Callers leave session, seq, first_outstanding and nonces unset; OPEN's handle id is chosen by the library and returned in
 // Outcome.handle. Every call is answered exactly once:
 //   OPEN_SESSION  OK with session and epoch once a lease is live, also if one was open already; BUSY while another is opening.

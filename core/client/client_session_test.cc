@@ -224,6 +224,41 @@ TEST(ClientSession, AHigherEpochIsAdoptedAndAnsweredWithAFreshNonceAtOnce) {
   EXPECT_EQ(h.client.view().lease_end, resent + kSecond + kLease);
 }
 
+// The session has seen entry 20 in a reply, and entry 10 in a renewal, both in epoch 5 [D-134].
+TEST(ClientSession, EndsAtAMasterThatLacksWhatItHasSeen) {
+  const struct {
+    uint64_t epoch, epoch_index, applied_index;
+    v1::Code code;
+    bool ends;
+  } cases[] = {
+      {6, 20, 0, v1::WRONG_EPOCH, true}, {6, 20, 90, v1::OK, true}, {6, 21, 0, v1::WRONG_EPOCH, false},
+      {6, 21, 21, v1::OK, false},        {6, 0, 20, v1::OK, false}, {6, 0, 9, v1::OK, true},
+      {5, 3, 9, v1::OK, true},           {5, 3, 10, v1::OK, false},
+  };
+  for (const auto& each : cases) {
+    SCOPED_TRACE(testing::Message() << each.epoch << " " << each.epoch_index << " " << each.applied_index);
+    Harness h;
+    h.OpenSession();
+    h.Run(kSecond);
+    v1::KeepAliveReply renewal = h.Kept(kSecond);
+    renewal.set_applied_index(10);
+    h.Deliver(renewal);
+    h.Run(kSecond);
+    h.Open("/f");
+    v1::Reply reply = h.Replied(h.Last<v1::Request>(), v1::OK);
+    reply.set_applied_index(20);
+    h.Deliver(reply);
+
+    h.epoch = each.epoch;
+    renewal = h.Kept(0, kLease, each.code);
+    renewal.set_epoch_index(each.epoch_index);
+    renewal.set_applied_index(each.applied_index);
+    h.Deliver(renewal);
+    EXPECT_EQ(h.client.view().state, each.ends ? SessionState::kExpired : SessionState::kActive);
+    EXPECT_EQ(h.client.view().reason == v1::END_ROLLED_BACK, each.ends);
+  }
+}
+
 TEST(ClientSession, TheEpochNeverFallsAndAnEarlierMasterIsLeft) {
   Harness h;
   h.OpenSession();

@@ -51,7 +51,7 @@ bool Raft::HasVote() const {
 // Nothing may be appended while a snapshot is being installed, so there is no leading meanwhile; nor is there a next term for ever.
 bool Raft::MayStand(const Context& ctx) const {
   if (participation_ != Participation::kFull) return false;
-  return HasVote() && !installing() && term_ < kTermMax && (ctx.may_found || log_.last());
+  return ctx.may_stand && HasVote() && !installing() && term_ < kTermMax && (ctx.may_found || log_.last());
 }
 
 void Raft::OnElectionTimer(Context& ctx) {

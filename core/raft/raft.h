@@ -51,6 +51,7 @@ struct Context {
   storage::Storage& storage;
   After done;  // tickets completed so far
   bool may_found = true;  // false: while its log is empty it neither stands nor votes for an empty candidate [D-77]
+  bool may_stand = true;  // false: it begins no election, but still votes [D-82]
 };
 
 class Raft {

@@ -37,11 +37,8 @@ struct FoundingRules {
 // How a replica finds the other members, and itself [D-82].
 struct PeerDialling {
   Duration retry = 100 * kMillisecond;
-  std::string listen;        // The address on which it listens, which may be a wildcard.
-  v1::Configuration listed;  // The members that it was started with, if they are not those of ServerConfig::bootstrap.
-  // With --rejoin, the id of this replica's entry among those members, and else 0. An entry's ids are `stride` apart [D-127].
-  uint32_t slot = 0;
-  uint32_t stride = 16;
+  std::string listen;  // The address on which it listens, which may be a wildcard.
+  std::string listed;  // Its entry in --members, if ServerConfig::bootstrap lacks that because it has rejoined [D-127].
 };
 
 // How fast the state is saved for a snapshot.

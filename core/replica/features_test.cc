@@ -42,10 +42,10 @@ void ServeWithSecondMember(LoneServer& server, uint64_t features) {
   server.RunUntil([&] { return server.view().phase == Phase::kServing; });
 }
 
-TEST(Features, TheBaselineIsThereWhenTheMasterServesThoughAMemberWasNeverHeard) {
+TEST(Features, AFounderThatWasNeverHeardHoldsNoneBack) {
   LoneServer server(3);
   ServeWithSecondMember(server, kFeatures);
-  EXPECT_EQ(server.view().cell->features(), kBaseline);
+  EXPECT_EQ(server.view().cell->features(), kFeatures);
   const ConnId conn = server.Connect();
   EXPECT_EQ(server.Call(conn, PutOf(server.Create(conn, 1), 1)).outcome().code(), v1::OK);
 }
@@ -108,13 +108,13 @@ TEST(Features, AWriteOfAnInheritedSessionWaitsForTheBaseline) {
 
 TEST(Features, ALaterOneWaitsUntilEveryMemberKnowsItAndIsThenRequired) {
   LoneServer server(3, /*clock_trusted=*/true, [](ServerConfig& config) { config.features = kNextRelease; });
+  server.Connect(HelloWith(kBaseline, 3, v1::Hello::PEER));
   ServeWithSecondMember(server, kNextRelease);
   const auto features_after_third_says = [&server](uint64_t features) {
     EXPECT_FALSE(server.HasClosed(server.Connect(HelloWith(features, 3, v1::Hello::PEER))));
     server.Run(kSecond);
     return server.view().cell->features();
   };
-  EXPECT_EQ(server.view().cell->features(), kBaseline) << "the third is unheard";
   EXPECT_EQ(features_after_third_says(kBaseline), kBaseline);
   EXPECT_EQ(features_after_third_says(kNextRelease), kNextRelease);
   EXPECT_TRUE(server.HasClosed(server.Connect(HelloWith(kBaseline, 3, v1::Hello::PEER))));

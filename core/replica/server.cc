@@ -101,7 +101,7 @@ void Server::Step(Time now, const Input& input, Effects& out, bool followed) {
   } else if (!s.booted) {
     return;
   }
-  raft::Context ctx{now, out, s.storage, s.done, s.standing.MayFound(now)};
+  raft::Context ctx{now, out, s.storage, s.done, s.standing.MayFound(now), s.site.placed()};
   const size_t first_effect = out.ops().size();
   if (!std::holds_alternative<Boot>(input)) s.Dispatch(ctx, input);
   if (!followed || !MayWait(input)) {
@@ -191,14 +191,13 @@ void Server::State::StartTakingPart(raft::Context& ctx) {
   leader_known_at = ctx.now;
   raft.OnClockRate(ctx, clock_trusted);
   if (excluded()) raft.Exclude(ctx);
-  if (raft.log().last()) site.Start(raft.configuration(), raft.former_configuration(), recovered.hard.site);
-  site.Follow(raft.configuration(), /*led=*/false);
+  if (raft.log().last()) site.Start(recovered.hard.site);
   standing.Start(ctx, raft, cell, recovered, site, seed);
   raft.SetCell(hello().cell_id());
   CoreEvent& event = ctx.out.Event(CoreEvent::kRecovered);
   event.term = raft.term();
   event.index = raft.log().last();
-  standing.CompareMembers(raft, site, ctx.out);
+  standing.CompareMembers(raft, ctx.out);
 }
 
 // ------------------------------------------------------------------------------------------------------------- consequences
@@ -209,8 +208,8 @@ void Server::State::Settle(raft::Context& ctx) {
     StartTakingPart(ctx);
     if (!started) return;
   }
-  FollowSite(ctx);
   applier.InstallIncoming(ctx, raft, cell);
+  FollowSite(ctx);
   FollowRole(ctx);
   applier.ApplyCommitted(ctx, raft, cell, peers, [&](Term term, const v1::Command& command, const cell::Applied& result) {
     OnApplied(ctx, term, command, result);
@@ -219,14 +218,13 @@ void Server::State::Settle(raft::Context& ctx) {
     halted = true;
     return;
   }
-  RecordSite(ctx);
   NameDisks(ctx);
   TurnAwayMisfits(ctx);
   MakeRoomIfRemoved(ctx);
   GoOnWithTransfer(ctx);
   if (hello().cell_id() == 0 && cell.id() != 0) JoinCell(ctx, cell.id());
   standing.SetMaster(raft, site, KnowsMaster(ctx.now) ? raft.leader() : ReplicaId(), ctx.out);
-  standing.Follow(ctx, raft);
+  standing.Follow(ctx, raft, site);
   AnswerSeekers(ctx);
   MasterContext m = ForMaster(ctx);
   master.Settle(m);
@@ -248,12 +246,6 @@ void Server::State::FollowRole(raft::Context& ctx) {
     zookeeper.Resign(ZkReplica(*this, ctx).context());
   }
   if (leads && master.phase() == Phase::kNone) master.Recover(epoch);
-}
-
-void Server::State::RecordSite(raft::Context& ctx) {
-  const auto moved = raft.MayChangeMembers() ? site.ToRecord(raft.configuration()) : std::nullopt;
-  SOMETIMES(ctx.out.probes(), kSiteRecorded, moved.has_value());
-  if (moved.has_value()) raft.ChangeMembers(ctx, *moved);
 }
 
 // From then on nobody passes for a member because he has its number and its endpoint: a lost directory does not vote [D-31].

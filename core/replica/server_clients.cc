@@ -91,7 +91,9 @@ bool Server::State::KnowsMaster(Time now) const {
 void Server::State::AnswerSeekers(raft::Context& ctx) {
   const Time since = inbound.postponed_since();
   if (since == kNever) return;
-  const bool outside = standing.current() == v1::STANDING_JOINING || standing.current() == v1::STANDING_REMOVED;
+  const v1::Standing own = standing.current();
+  const bool outside = own == v1::STANDING_JOINING || own == v1::STANDING_REMOVED || own == v1::STANDING_DISPLACED ||
+                       own == v1::STANDING_REPLACED;
   const bool may_learn = !outside || raft.role() == raft::Role::kLeader || transfer.under_way();
   const Duration patience = std::min(2 * raft.configuration().election_min_ns(), raft.configuration().lease_ns() / 4);
   if (!KnowsMaster(ctx.now) && may_learn && ctx.now - since <= patience) return;
@@ -114,7 +116,7 @@ void Server::State::AnswerStale(raft::Context& ctx, ConnId conn, const std::stri
   if (!fits) {
     ctx.out.probes().Reach(PROBE(kMalformedMessage));
     outcome.set_code(v1::MALFORMED);
-  } else if (applied == LogIndex() || applied.value() < request.applied_at_least()) {
+  } else if (applied == LogIndex() || applied.value() < request.applied_at_least() || standing.stands_aside()) {
     outcome.set_code(v1::UNAVAILABLE);
     const MasterContext m = ForMaster(ctx);
     master.Locate(m, *reply.mutable_located());

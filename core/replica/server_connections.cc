@@ -131,6 +131,7 @@ void Server::State::HangUp(raft::Context& ctx, ConnId dialled) {
 
 void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const ConnUp& up) {
   if (!MaySay(up.proven, *up.peer)) return Refuse(ctx, member, up.conn, NotProven());
+  if (raft::IsVoter(raft.configuration(), member) && HasReplaced(*up.peer, hello())) StandAside(ctx);
   const Refusal refusal = Judge(hello(), raft.configuration(), *up.peer, member, RequiredFeatures());
   // The features of whoever else answers at a member's address say nothing of that member [D-66].
   if (refusal.code == v1::MALFORMED || refusal.code == v1::MIXED_CELLS || refusal.code == v1::PERMISSION_DENIED ||
@@ -150,8 +151,16 @@ void Server::State::OnDialledUp(raft::Context& ctx, ReplicaId member, const Conn
   raft.SetPeerConn(ctx, member, up.conn);
 }
 
+// Only the replica's own dial of a voter leads here, because anybody can connect to it.
+void Server::State::StandAside(raft::Context& ctx) {
+  if (excluded()) return;
+  standing.StandAside(raft, ctx.out);
+  raft.Exclude(ctx);
+  FollowRole(ctx);
+}
+
 void Server::State::OnQueryEnded(raft::Context& ctx, ConnId conn, const v1::Hello* theirs) {
-  const std::string asked = site.ToQuery(raft.configuration());
+  const std::string asked = site.sought();
   HangUp(ctx, conn);
   if (theirs != nullptr) ctx.out.Close(conn, CloseReason::kShutdown);
   if (asked != peers.queried() || site.OnAnswer(hello(), theirs)) return;
@@ -161,23 +170,33 @@ void Server::State::OnQueryEnded(raft::Context& ctx, ConnId conn, const v1::Hell
 
 // The vote is written before any entry of the same step, so no entry of a site is durable without it.
 void Server::State::FollowSite(raft::Context& ctx) {
-  if (site.Follow(raft.configuration(), static_cast<bool>(raft.leader()))) peers.Redial();
-  if (raft.leader() && storage.hard().site != site.stored()) {
+  if (site.Follow(raft.configuration(), raft.former_configuration(), static_cast<bool>(raft.leader()))) peers.Redial();
+  if (raft.leader() && storage.hard().site != site.id()) {
     raft::HardState hard = storage.hard();
-    hard.site = site.stored();
+    hard.site = site.id();
     storage.SetVote(hard);
   }
-  const bool has_changed = hello().site() != site.id();
+  const bool site_is_new = hello().site() != site.id();
   standing.SetSite(raft, site, ctx.out);
-  if (!has_changed) return;
+  const bool log_is_new = hello().incarnation() == 0 && raft.log().last();
+  if (site_is_new || log_is_new) GreetAnew(ctx, /*all=*/site_is_new || raft.configuration().origin() != 0);
+}
+
+// Handshakes with an empty replica pass whatever their sites and origins. So it may be connected to two cells, as when a backup
+// was restored on two machines, and must not go on serving both.
+void Server::State::GreetAnew(raft::Context& ctx, bool all) {
+  const uint64_t origin = raft.configuration().origin();
   for (const ReplicaId member : peers.Dialled()) {
+    const v1::Hello* const theirs = peers.HelloOf(member);
+    if (!all && (theirs == nullptr || theirs->origin() == origin)) continue;
     const ConnId conn = peers.ConnOf(member);
     HangUp(ctx, conn);
     ctx.out.Close(conn, CloseReason::kForeign);
   }
   std::vector<ConnId> foreign;
   for (const auto& [conn, from] : inbound.accepted()) {
-    if (from.member && from.site != site.id()) foreign.push_back(conn);
+    const bool other_site = all && from.site != site.id();
+    if (from.member && (other_site || (raft.log().last() && from.origin != origin))) foreign.push_back(conn);
   }
   for (const ConnId conn : foreign) {
     ctx.out.Close(conn, CloseReason::kForeign);
@@ -198,10 +217,6 @@ void Server::State::OnConnUp(raft::Context& ctx, const ConnUp& up) {
   if (dialled) return OnDialledUp(ctx, dialled, up);
   if (!MaySay(up.proven, theirs)) return TurnAway(up.conn, NotProven(), ctx.out);
   const ReplicaId member(theirs.role() == v1::Hello::PEER ? theirs.member() : 0);
-  if (member && of_replica) {
-    site.Meet(hello(), theirs);
-    FollowSite(ctx);
-  }
   if (const Refusal refusal = JudgeCaller(hello(), raft, theirs, RequiredFeatures())) {
     ReportRefusal(member, refusal.code, ctx.out);
     return TurnAway(up.conn, refusal, ctx.out, EvidenceAbout(raft, peers, hello(), theirs));

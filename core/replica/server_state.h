@@ -90,7 +90,6 @@ struct Server::State {
   void Settle(raft::Context& ctx);
   void StartTakingPart(raft::Context& ctx);
   void FollowRole(raft::Context& ctx);
-  void RecordSite(raft::Context& ctx);
   void NameDisks(raft::Context& ctx);
   void MakeRoomIfRemoved(raft::Context& ctx);
   void GoOnWithTransfer(raft::Context& ctx);
@@ -114,8 +113,9 @@ struct Server::State {
   // ---- standing
   const v1::Hello& hello() const { return standing.hello(); }
   void OnFinding(raft::Context& ctx, Finding finding);
-  // It was removed, or is about to halt as stale: it takes no part in Raft any more.
-  bool excluded() const { return storage.HasMark(Mark::kRemoved) || storage.HasMark(Mark::kStale); }
+  // It was removed or replaced, or is about to halt as stale: it takes no part in Raft any more.
+  bool excluded() const { return storage.HasMark(Mark::kRemoved) || storage.HasMark(Mark::kStale) || standing.stands_aside(); }
+  void StandAside(raft::Context& ctx);
 
   // The cell that this replica belongs to has become known: what belongs to another one goes.
   void JoinCell(raft::Context& ctx, uint64_t cell_id);
@@ -127,8 +127,10 @@ struct Server::State {
   void OnDialledUp(raft::Context& ctx, ReplicaId member, const ConnUp& up);
   // The query with which this replica looks for itself has ended. `theirs`: who has answered; null: nobody.
   void OnQueryEnded(raft::Context& ctx, ConnId conn, const v1::Hello* theirs);
-  // Stores and announces the site. If it has changed, the replicas that were connected under the former one are disconnected.
+  // Stores and announces the site, and disconnects the replicas of other cells once an empty replica has joined one.
   void FollowSite(raft::Context& ctx);
+  // `all`: this replica's own handshakes are outdated too.
+  void GreetAnew(raft::Context& ctx, bool all);
   // Turns away the member that was dialled; it is dialled again later.
   void Refuse(raft::Context& ctx, ReplicaId member, ConnId dialled, const Refusal& refusal, const v1::Evidence& evidence = {});
   void OnFarewell(raft::Context& ctx, ReplicaId member, const v1::Farewell& farewell);

@@ -29,7 +29,12 @@ void DescribeReplica(const MasterContext& m, Master& master, v1::StatusReply& re
   reply.set_lease_max_ns(LeaseMax(raft, m.cell));
   reply.set_lacks_room(m.ctx.storage.lacks_room());
   reply.set_last_index(raft.log().last().value());
-  *reply.mutable_configuration() = m.site.Translate(raft.configuration());
+  reply.set_last_term(raft.log().last_term().value());
+  *reply.mutable_configuration() = raft.configuration();
+  reply.mutable_configuration()->set_site(m.site.id());
+  for (const v1::Member& member : raft.configuration().members()) {
+    if (m.peers.HelloOf(ReplicaId(member.id())) != nullptr) reply.add_reaches(member.id());
+  }
   reply.set_configuration_committed(raft.configured_at() <= raft.commit());
   reply.set_everyone_operates(m.cell.id() != 0 && m.cell.EveryoneOperates());
   reply.set_nobody_operates(m.cell.NobodyOperates());

@@ -159,7 +159,8 @@ absl::Status Cluster::Clear() {
   const absl::StatusOr<std::vector<std::string>> workers = NamesIn(kRoot + "/Worker");
   if (!workers.ok()) return workers.status();
   for (const std::string& worker : *workers) {
-    const absl::StatusOr<uint64_t> removed = bramah::RemoveTree(*session_, absl::StrCat(kRoot, "/Worker/", worker));
+    const std::string directory = absl::StrCat(kRoot, "/Worker/", worker);
+    const absl::StatusOr<uint64_t> removed = bramah::RemoveTree(*session_, directory, {.force = true});
     if (!removed.ok()) return removed.status();
   }
   return absl::OkStatus();

@@ -154,7 +154,8 @@ void Master::Clean() {
 void Master::Remove(int worker, const std::shared_ptr<bramah::Lock>& primary) {
   Then(session().ReadAsync(kRoot + "/Ring"), [this, worker, primary](const absl::StatusOr<bramah::File>& file) {
     if (!file.ok() || SourcesOf(FromFile<Ring>(file->contents)).contains(worker)) return static_cast<void>(changes_ = false);
-    Then(bramah::RemoveTreeAsync(session(), DirectoryOf(worker)), [this, primary](const absl::StatusOr<uint64_t>& removed) {
+    const bramah::Pending<uint64_t> removal = bramah::RemoveTreeAsync(session(), DirectoryOf(worker), {.force = true});
+    Then(removal, [this, primary](const absl::StatusOr<uint64_t>& removed) {
       changes_ = false;
       // A removal without an answer may yet happen, but not after the end of its session.
       if (absl::IsDeadlineExceeded(removed.status()) || absl::IsUnavailable(removed.status())) Renew();

@@ -107,7 +107,7 @@ TEST(KnobsTest, SpellingOutADefaultChangesNoRunAndNoCount) {
   const std::set<std::string> without_value = {
       "frame_bytes_max",       "chosen_lease", "zk_window_bytes",  "zk_memory_bytes",
       "zk_all_memory_bytes",   "zk_superuser", "bytes_per_second", "interface_bytes_per_second",
-      "disk.bytes_per_second", "volume_bytes", "client_bytes_per_second"};
+      "disk.bytes_per_second", "volume_bytes", "client_bytes_per_second", "tree_step_max"};
   const sim::RunResult plain = sim::RunPlan(BusyPlanWithoutKnobs());
   ASSERT_EQ(plain.verdict, sim::Verdict::kOk);
   for (const sim::PlanField& field : sim::AllPlanFields()) {

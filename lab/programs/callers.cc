@@ -340,7 +340,7 @@ class Caller : public Program {
           world_.reporter->NotJudged("library.order", "the outcome of a call is unknown");
         }
         burst_ = nullptr;
-        RemoveTreeAsync(*session, top).Then([this](const auto&) {
+        RemoveTreeAsync(*session, top, {.force = true}).Then([this](const auto&) {
           busy_ = next_.has_value();
           if (busy_) StartBurst(*std::exchange(next_, std::nullopt));
         });
@@ -383,7 +383,7 @@ class Caller : public Program {
     const uint64_t draw = host_.Random() % (members.size() + 1);
     const std::string path = absl::StrCat("/ls/local", draw < members.size() ? members[draw] : "/primary");
     if (host_.Random() % 2 == 0) {
-      session_->RemoveAsync(path);
+      session_->RemoveAsync(path, {.force = host_.Random() % 4 != 0});
       return;
     }
     Handle::OpenAsync(*session_, path).Then([session = session_, path](absl::StatusOr<Handle> file) {

@@ -187,8 +187,15 @@ void MakeImpossibleCalls(Scene& scene, const std::string& file) {
              [](const auto& result) { return Explain(result.status()).cause.starts_with("part "); });
 
   burst.Succeeds("MakeDirectories", MakeDirectoriesAsync(session, scene.top + "/d/d"));
+  constexpr uint64_t kNodes = 4;  // the top, f, d and d/d: no failed call has created anything
   burst.Then([&scene] {
-    constexpr uint64_t kNodes = 4;  // the top, f, d and d/d: no failed call has created anything
+    scene.burst.Gives("SetTreeAcl", SetTreeAclAsync(scene.session, scene.top + "/d", {.change = "nobody"}),
+                      [&scene](uint64_t below) { return below == 1 && scene.Node("/d/d").acl_change == "nobody"; });
+  });
+  burst.Then([&scene] {
+    scene.burst.Fails("a denied SetTreeAcl", SetTreeAclAsync(scene.session, scene.top, {.read = "x"}), "denied_below");
+  });
+  burst.Then([&scene] {
     scene.burst.Gives("RemoveTree", RemoveTreeAsync(scene.session, scene.top), [](uint64_t count) { return count == kNodes; });
   });
 }

@@ -35,7 +35,7 @@ Failure Describe(HaltReason why, const std::string& directory) {
       return {kExitDirectory, "stale_directory", directory + " is an older copy of this replica's directory", evidence};
     case HaltReason::kOriginalRuns:
       return {kExitConfig, "original_runs", directory + " is a copy of the directory of a running replica",
-              "to start a copy of the cell, give every member a new address in --members"};
+              "to run a copy of the cell, see 'bramah snapshot restore --help'"};
   }
   return {kExitInternal, "internal", "the replica stopped", "report it"};
 }

@@ -11,13 +11,14 @@ from bramah._batch import Batch
 from bramah._blocking import Keeper, Lock, Member, Session, Subscription
 from bramah._errors import (AlreadyExists, Conflict, Error, InvalidArgument, LockLost, LockTimeout, NotFound, OutcomeUnknown,
                             PermissionDenied, SessionEnded, Unavailable, WrongType)
-from bramah._values import BatchResult, Change, DirectoryChanges, Entry, File, Leader, LockInfo, LockParty, Stat, State, Status
+from bramah._values import (BatchResult, Change, DirectoryChanges, Entry, File, Leader, LockInfo, LockParty, Stat, State, Status,
+                            TreeAclResult)
 
 __all__ = [
     "AlreadyExists", "Batch", "BatchResult", "Change", "Conflict", "DirectoryChanges", "Entry", "Error", "File",
     "InvalidArgument", "Keeper", "Leader", "Lock", "LockInfo", "LockLost", "LockParty", "LockTimeout", "Member", "NotFound",
-    "OutcomeUnknown", "PermissionDenied", "Session", "SessionEnded", "Stat", "State", "Status", "Subscription", "Unavailable",
-    "WrongType", "aio",
+    "OutcomeUnknown", "PermissionDenied", "Session", "SessionEnded", "Stat", "State", "Status", "Subscription", "TreeAclResult",
+    "Unavailable", "WrongType", "aio",
 ]
 
 __version__ = "0.8"

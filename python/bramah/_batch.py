@@ -70,9 +70,9 @@ class Batch:
         return self._step(c.STEP_ADD, path, flags=c.BOUNDED, delta=check.integer(delta, "delta"),
                           least=check.integer(least, "least"), most=check.integer(most, "most"))
 
-    def remove(self, path: str) -> Self:
-        """Removes a file or an empty directory."""
-        return self._step(c.STEP_REMOVE, path)
+    def remove(self, path: str, *, force: bool = False) -> Self:
+        """Removes a file or an empty directory, as Session.remove does. A hold that `if_held` names does not prevent that."""
+        return self._step(c.STEP_REMOVE, path, flags=check.flag(force, "force", c.FORCE))
 
     def otherwise(self) -> Self:
         """Starts the changes that are applied instead if a condition is false. A lost lock refuses these too."""

@@ -34,7 +34,7 @@ class AlreadyExists(Error):
 
 
 class Conflict(Error):
-    """The file has another generation than expected, or a condition of a batch is false. Nothing was changed."""
+    """The file has another generation than expected, a condition of a batch is false, or a node to remove is locked."""
 
 
 class PermissionDenied(Error):
@@ -78,6 +78,8 @@ def error_of(call: Handle, code: int) -> Error:
     parts = (lib.bramah_call_word, lib.bramah_call_cause, lib.bramah_call_remedy)
     word, cause, remedy = (part(call).decode(errors="replace") for part in parts)
     kind: type[Error] = _BY_WORD[word] if word in _BY_WORD else _BY_CODE.get(code, Error)
+    if word == "lock_conflict" and code == Code.FAILED_PRECONDITION:  # It is a removal's, which has not waited.
+        kind = Conflict
     if lib.bramah_call_outcome_unknown(call):
         kind = OutcomeUnknown
     return kind(word or (Code(code).name.lower() if code in _BY_CODE else "failed"), cause, remedy)

@@ -11,6 +11,7 @@ LAST = 2**64 - 1
 
 PENDING, OK = -1, 0
 CACHE, ONLY_STALE, FORMER_IS_GONE, SHARED, TRY, EPHEMERAL, PARENTS, STALE, COMPARE, BOUNDED = (1 << bit for bit in range(10))
+FORCE, FENCED, REPLACE_SHARED, KEEP_RESTRICTED, SKIP_DENIED = (1 << bit for bit in range(10, 15))
 FOLLOW_FILE, FOLLOW_DIRECTORY, FOLLOW_LEADER, FOLLOW_STATE, FOLLOW_CHANGES = range(1, 6)
 (STEP_IF_HELD, STEP_IF_ABSENT, STEP_IF_UNCHANGED, STEP_IF_CONTAINS, STEP_CREATE, STEP_CREATE_DIRECTORY, STEP_WRITE, STEP_ADD,
  STEP_REMOVE, STEP_OTHERWISE) = range(1, 11)
@@ -18,7 +19,7 @@ FOLLOW_FILE, FOLLOW_DIRECTORY, FOLLOW_LEADER, FOLLOW_STATE, FOLLOW_CHANGES = ran
 FIELDS = {name: number for number, name in enumerate(start=1, iterable="""
     contents generation checksum name directory ephemeral size instance children holder_count waiter_count shared fence permit
     permits acl_read acl_write acl_change acl_generation written_at value otherwise sequencer address state left why late lease
-    session token cell_id path delay principal waits age process_id added""".split())}
+    session token cell_id path delay principal waits age process_id added skipped""".split())}
 
 
 class Code(enum.IntEnum):
@@ -29,6 +30,7 @@ class Code(enum.IntEnum):
     NOT_FOUND = 5
     ALREADY_EXISTS = 6
     PERMISSION_DENIED = 7
+    FAILED_PRECONDITION = 9
     UNAVAILABLE = 14
 
 
@@ -50,6 +52,10 @@ class LockOptions(ctypes.Structure):
 
 class WriteOptions(ctypes.Structure):
     _fields_ = [*_HEAD, ("generation", c_uint64)]
+
+
+class TreeAcl(ctypes.Structure):
+    _fields_ = [*_HEAD, *_fields(c_char_p, "read write change"), ("generation", c_uint64)]
 
 
 class Step(ctypes.Structure):
@@ -102,9 +108,11 @@ _PROTOTYPES: list[tuple[Any, str, list[Any]]] = [
     (Handle, "open keeper_start", [POINTER(Options)]),
     (Handle, "close abandon status keeper_session keeper_stop member_leave", _OBJECT),
     (Handle, "lock_sequencer lock_release lock_abandon", _OBJECT),
-    (Handle, "check list_locks remove make_directories remove_tree", _TEXT),
-    (Handle, "remove_tree_if_held", [*_TEXT, c_char_p]),
-    (Handle, "read stat list remove_if", [*_TEXT, c_uint64]),
+    (Handle, "check list_locks make_directories", _TEXT),
+    (Handle, "read stat list", [*_TEXT, c_uint64]),
+    (Handle, "remove_with", [*_TEXT, c_uint64, c_uint64]),
+    (Handle, "remove_tree_with", [*_TEXT, c_uint64, c_char_p]),
+    (Handle, "set_tree_acl", [*_TEXT, POINTER(TreeAcl)]),
     (Handle, "acquire", [*_TEXT, POINTER(LockOptions)]),
     (Handle, "lead", [*_TEXT, c_char_p, POINTER(LockOptions)]),
     (Handle, "lock_warn_before", [c_void_p, c_int64]),

@@ -128,17 +128,20 @@ def add(self: BaseSession, path: str, delta: int, *, if_held: _Fence = _Unfenced
                                check.integer(most, "most")), values.value)
 
 
-def remove(self: BaseSession, path: str, *, if_held: _Fence = _Unfenced.UNFENCED, generation: int | None = None) -> Call[None]:
-    """Removes a file or an empty directory, or raises NotFound. See `write` for the options.
+def remove(self: BaseSession, path: str, *, if_held: _Fence = _Unfenced.UNFENCED, generation: int | None = None,
+           force: bool = False) -> Call[None]:
+    """Removes a file or an empty directory, or raises NotFound. See `write` for `if_held` and `generation`.
 
-    If its lock is held, the holder loses it, and the path cannot be locked for the holder's lease and the lock-delay.
+    force: remove it even if another session holds its lock. Otherwise that raises Conflict.
+
+    The holder of a removed lock loses it, and the path cannot be locked for the holder's lease and the lock-delay.
     """
     if if_held is not _Unfenced.UNFENCED:
-        batch = Batch().if_held(if_held).remove(path)
+        batch = Batch().if_held(if_held).remove(path, force=force)
         return Call(_commit(self, batch if generation is None else batch.if_unchanged(path, generation)), nothing)
-    if generation is None:
-        return Call(lib.bramah_remove(self._pointer(), check.text(path)), nothing)
-    return Call(lib.bramah_remove_if(self._pointer(), check.text(path), check.generation(generation)), nothing)
+    flags = check.flag(force, "force", c.FORCE) | (0 if generation is None else c.COMPARE)
+    expected = 0 if generation is None else check.generation(generation)
+    return Call(lib.bramah_remove_with(self._pointer(), check.text(path), flags, expected), nothing)
 
 
 def make_directories(self: BaseSession, path: str) -> Call[None]:
@@ -146,16 +149,44 @@ def make_directories(self: BaseSession, path: str) -> Call[None]:
     return Call(lib.bramah_make_directories(self._pointer(), check.text(path)), nothing)
 
 
-def remove_tree(self: BaseSession, path: str, *, if_held: str | _Unfenced = _Unfenced.UNFENCED) -> Call[int]:
-    """Removes a directory other than the root and everything below it, even locked files, one by one. Returns their number.
+def remove_tree(self: BaseSession, path: str, *, if_held: str | _Unfenced = _Unfenced.UNFENCED, force: bool = False) -> Call[int]:
+    """Removes a directory other than the root and everything below it, one by one. Returns their number.
 
     if_held: a sequencer, which fences each removal.
+    force: also remove nodes whose locks other sessions hold. Otherwise such a node raises Conflict.
     """
+    flags = check.flag(force, "force", c.FORCE)
     if if_held is _Unfenced.UNFENCED:
-        return Call(lib.bramah_remove_tree(self._pointer(), check.text(path)), values.value)
+        return Call(lib.bramah_remove_tree_with(self._pointer(), check.text(path), flags, None), values.value)
     if not isinstance(if_held, str):
         raise check.wrong_type("if_held", if_held, "pass lock.sequencer()")
-    return Call(lib.bramah_remove_tree_if_held(self._pointer(), check.text(if_held, "if_held"), check.text(path)), values.value)
+    sequencer = check.text(if_held, "if_held")
+    return Call(lib.bramah_remove_tree_with(self._pointer(), check.text(path), flags | c.FENCED, sequencer), values.value)
+
+
+def set_tree_acl(self: BaseSession, path: str, *, read: str | None = None, write: str | None = None, change: str | None = None,
+                 replace_shared: bool = False, keep_restricted: bool = False, skip_denied: bool = False,
+                 generation: int | None = None) -> Call[values.TreeAclResult]:
+    """Gives ACL names to a node and to every node below it.
+
+    After an error, the same call without `generation` finishes the work. Unlike `bramah acl`, it neither checks that the caller
+    keeps its rights, nor that others cannot edit the lists in the directory `acl`.
+
+    read, write, change: the new names. None leaves a name as it is.
+    replace_shared, keep_restricted: a node below that has another name than "everyone" gets the new one, or keeps its own.
+        Without either, such a node raises an Error with the code "shared_acl" before anything is changed.
+    skip_denied: leave out the nodes below whose ACL this session may not change. Otherwise they raise PermissionDenied.
+    generation: change nothing, and raise Conflict, unless the top has this ACL generation.
+    """
+    flags = (check.flag(replace_shared, "replace_shared", c.REPLACE_SHARED) |
+             check.flag(keep_restricted, "keep_restricted", c.KEEP_RESTRICTED) |
+             check.flag(skip_denied, "skip_denied", c.SKIP_DENIED))
+    names = {right: None if name is None else check.text(name, right)
+             for right, name in [("read", read), ("write", write), ("change", change)]}
+    acl = c.TreeAcl(ctypes.sizeof(c.TreeAcl), flags, **names)
+    if generation is not None:
+        acl.flags, acl.generation = flags | c.COMPARE, check.generation(generation)
+    return Call(lib.bramah_set_tree_acl(self._pointer(), check.text(path), acl), values.tree_acl_result)
 
 
 def commit(self: BaseSession, batch: Batch) -> Call[values.BatchResult]:

@@ -110,6 +110,13 @@ class BatchResult(NamedTuple):
     changes: list[Change]
 
 
+class TreeAclResult(NamedTuple):
+    """The numbers of nodes below the top that were changed and left out, and the top's new ACL generation."""
+    changed: int
+    skipped: int
+    acl_generation: int
+
+
 Record = TypeVar("Record", covariant=True)
 Reader = Callable[[Handle, int, int], Any]
 
@@ -205,3 +212,7 @@ def locks(call: Handle) -> list[LockInfo]:
 
 def batch_result(call: Handle) -> BatchResult:
     return BatchResult(field(bool, "otherwise")(call), every(one(Change))(call))
+
+
+def tree_acl_result(call: Handle) -> TreeAclResult:
+    return TreeAclResult(*(field(int, name)(call) for name in ["value", "skipped", "acl_generation"]))

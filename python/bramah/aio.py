@@ -284,6 +284,7 @@ class Session(_Closing, BaseSession):
     remove = _waiting(operations.remove)
     make_directories = _waiting(operations.make_directories)
     remove_tree = _waiting(operations.remove_tree)
+    set_tree_acl = _waiting(operations.set_tree_acl)
     commit = _waiting(operations.commit)
     follow = _following(operations.follow)
     follow_directory = _following(operations.follow_directory)

@@ -22,6 +22,37 @@ def test_files_have_their_contents_and_metadata(session, top):
     assert session.remove_tree(top) == 3
 
 
+@pytest.mark.parametrize("remove", [
+    lambda session, top, force: session.remove(top + "/d/lock", force=force),
+    lambda session, top, force: session.remove(top + "/d/lock", generation=session.stat(top + "/d/lock").generation, force=force),
+    lambda session, top, force: session.remove_tree(top + "/d", force=force),
+    lambda session, top, force: session.commit(bramah.Batch().remove(top + "/d/lock", force=force))])
+def test_only_force_removes_the_lock_of_another_session(session, top, remove):
+    with bramah.Session() as holder:
+        lock = holder.lock(top + "/d/lock", parents=True)
+        with pytest.raises(bramah.Conflict) as refusal:
+            remove(session, top, False)
+        assert refusal.value.code == "lock_conflict"
+        session.check(lock.sequencer())
+        remove(session, top, True)
+        assert lock.wait_for_loss(timeout=60)
+
+
+def test_a_tree_gets_acl_names_and_the_caller_says_what_becomes_of_others(session, top):
+    session.write(top + "/d/own", b"", parents=True)
+    session.write(top + "/d/open", b"")
+    assert session.set_tree_acl(top + "/d/own", write="others").changed == 0
+    with pytest.raises(bramah.Error, match="d/own") as refusal:
+        session.set_tree_acl(top + "/d", write="team")
+    assert (refusal.value.code, session.stat(top + "/d").acl_write) == ("shared_acl", "everyone")
+    kept = session.set_tree_acl(top + "/d", write="team", keep_restricted=True)
+    assert kept == (1, 0, session.stat(top + "/d").acl_generation)
+    assert [session.stat(top + name).acl_write for name in ["/d", "/d/open", "/d/own"]] == ["team", "team", "others"]
+    with pytest.raises(bramah.Conflict):
+        session.set_tree_acl(top + "/d", write="everyone", replace_shared=True, generation=kept.acl_generation + 1)
+    assert session.set_tree_acl(top + "/d", write="everyone", replace_shared=True, generation=kept.acl_generation).changed == 2
+
+
 def test_a_cached_read_sees_another_sessions_write(session, top):
     with bramah.Session(cache=True) as cached:
         for number in range(20):

@@ -23,7 +23,8 @@ def test_constants_have_the_numbers_of_the_header():
 
 
 @pytest.mark.parametrize("name, struct", [("options", _native.Options), ("lock_options", _native.LockOptions),
-                                          ("write_options", _native.WriteOptions), ("step", _native.Step)])
+                                          ("write_options", _native.WriteOptions), ("step", _native.Step),
+                                          ("tree_acl", _native.TreeAcl)])
 def test_structs_have_the_fields_of_the_header(name, struct):
     fields = re.findall(r"(\w+);", re.search(r"struct bramah_%s {(.*?)}" % name, HEADER, re.DOTALL)[1])
     assert [field[0] for field in struct._fields_] == fields

@@ -404,7 +404,7 @@ void Copier::Commit(const Job& job, const Changes& changes, const Next& next) {
       bytes += file->contents.size();
       batch.Write(path, file->contents);
     } else {
-      change.kind == Change::kRemove ? batch.Remove(path) : batch.CreateDirectory(path);
+      change.kind == Change::kRemove ? batch.Remove(path, {.force = true}) : batch.CreateDirectory(path);
     }
     made.push_back(change);
   }

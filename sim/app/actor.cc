@@ -222,6 +222,8 @@ void Actor::Answered(CallId id, const v1::Outcome& outcome) {
   if (!outcome.sequencer().empty()) sequencer_ = outcome.sequencer();
   if (task == kSessionTask) {
     OnSessionAnswer(outcome);
+  } else if (kind == v1::SET_TREE_ACL && outcome.code() == v1::OK && outcome.instance() != 0) {
+    GoOnWithWalk(task, call.command, outcome);
   } else if (task != kNoTask) {
     OnTaskAnswer(task, outcome);
   }

@@ -158,6 +158,7 @@ class Actor : public Application {
 
   // ---- random.cc
   void BeginRandom(uint32_t id);
+  void GoOnWithWalk(uint32_t id, v1::Command step, const v1::Outcome& outcome);
 
   // ---- orders.cc
   void BeginOrder(uint32_t task);

@@ -3,17 +3,23 @@
 
 namespace bramah::sim {
 
-// Every fourth write and add takes the file as it is, and comes to nothing if there is none.
+// Every fourth write and add takes the file as it is, and comes to nothing if there is none. Every other removal has `force`.
 void Actor::ChangeAtPath(uint32_t id) {
   Task& task = tasks_[id];
   const v1::Operation& operation = OperationOf(task);
   task.stage = Stage::kCalling;
   const v1::Operation::Kind kind = operation.kind();
+  if (kind == v1::Operation::SET_ACL) {
+    v1::Command& walk = NewCall(id, v1::SET_TREE_ACL, operation.path());
+    walk.set_path(operation.path());
+    walk.set_tree_flags(operation.at_ns() % 4 == 0 ? v1::TREE_KEEP : v1::TREE_REPLACE);
+    return NameAcls(task, walk);
+  }
   const bool adds = kind == v1::Operation::ADD;
   const bool removes = kind == v1::Operation::REMOVE;
   v1::CommandKind command_kind = v1::SET_CONTENTS_AT;
   if (adds) command_kind = v1::ADD_AT;
-  if (removes) command_kind = v1::DELETE_AT;
+  if (removes) command_kind = operation.at_ns() % 2 == 0 ? v1::DELETE_AT : v1::DELETE_FREE_AT;
   v1::Command& command = NewCall(id, command_kind, operation.path());
   command.set_path(operation.path());
   if (kind == v1::Operation::COMPARE_AND_SET || operation.if_seen()) CompareWithSeen(operation.path(), command);

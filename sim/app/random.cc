@@ -1,5 +1,6 @@
-// How a simulated application carries out RANDOM operations. Each makes one call, which random_call.h draws. An operation that
-// opens a handle keeps it for its hold_ns, and the client's other RANDOM operations use that handle meanwhile.
+// How a simulated application carries out RANDOM operations. Each makes one call, which random_call.h draws, or the calls of one
+// walk through a tree. An operation that opens a handle keeps it for its hold_ns, and the client's other RANDOM operations use
+// that handle meanwhile.
 #include "sim/app/actor.h"
 #include "sim/app/random_call.h"
 
@@ -26,6 +27,13 @@ void Actor::BeginRandom(uint32_t id) {
   // In the stage kClosing, the response ends the task.
   task.stage = task.own_handle ? Stage::kOpening : Stage::kClosing;
   NewCall(id, call.command.kind(), call.path) = call.command;
+}
+
+// `step` is a copy, because the next call may take its slot.
+void Actor::GoOnWithWalk(uint32_t id, v1::Command step, const v1::Outcome& outcome) {
+  step.set_cursor(outcome.instance());
+  step.clear_compare();
+  NewCall(id, v1::SET_TREE_ACL, step.path()) = step;
 }
 
 }  // namespace bramah::sim

@@ -39,7 +39,9 @@ class CallDraws {
       call.path = DrawLockCall(call.command);
     } else if (percentile < 58) {
       call.path = DrawRead(call.command);
-    } else if (percentile < 80) {
+    } else if (percentile < 62) {
+      call.path = DrawTreeAcl(call.command);
+    } else if (percentile < 82) {
       call.path = DrawChange(call.command);
     } else if (percentile < 99) {
       DrawBatch(call.command);
@@ -159,7 +161,7 @@ class CallDraws {
     return path;
   }
 
-  // DrawOpen, DrawLockCall, DrawRead and DrawChange fill in the command, and return the path of its node.
+  // DrawOpen, DrawLockCall, DrawRead, DrawTreeAcl and DrawChange fill in the command, and return the path of its node.
   std::string DrawOpen(v1::Command& open) {
     open.set_kind(v1::OPEN);
     std::string path = AddressOpen(open);
@@ -203,6 +205,17 @@ class CallDraws {
     return AddressByEither(v1::READ_DIR, v1::READ_DIR_AT, read);
   }
 
+  // The first step of a walk.
+  std::string DrawTreeAcl(v1::Command& walk) {
+    walk.set_kind(v1::SET_TREE_ACL);
+    DrawAclNames(walk);
+    DrawComparison(walk);
+    const uint32_t others = Pick({v1::TREE_DEFAULT, v1::TREE_REPLACE, v1::TREE_KEEP});
+    walk.set_tree_flags(others |
+                        Pick({v1::TREE_DEFAULT, v1::TREE_DEFAULT, v1::TREE_DEFAULT, v1::TREE_SKIP_DENIED, v1::TREE_CHECK}));
+    return AddressByPath(walk, /*directory_one_in=*/1);
+  }
+
   std::string DrawChange(v1::Command& change) {
     const v1::CommandKind kind = Pick({v1::SET_CONTENTS, v1::SET_CONTENTS, v1::ADD, v1::DELETE, v1::SET_ACL});
     if (kind == v1::ADD) {
@@ -222,7 +235,7 @@ class CallDraws {
       return AddressByHandle(change);
     }
     // SET_ACL needs a handle, so a client without one deletes instead.
-    return AddressByEither(v1::DELETE, v1::DELETE_AT, change);
+    return AddressByEither(v1::DELETE, Pick({v1::DELETE_AT, v1::DELETE_FREE_AT}), change);
   }
 
   // Does what AddressByEither does, and lets an unconditional write by path create its file.
@@ -265,8 +278,8 @@ class CallDraws {
     for (const std::string& path : {file, file + "2"}) {
       v1::Command& part = *batch.add_parts();
       part.set_path(path);
-      part.set_kind(Pick({v1::DELETE_AT, v1::SET_CONTENTS_AT, v1::SET_CONTENTS_AT}));
-      if (part.kind() == v1::DELETE_AT) continue;
+      part.set_kind(OneIn(3) ? Pick({v1::DELETE_AT, v1::DELETE_FREE_AT}) : v1::SET_CONTENTS_AT);
+      if (part.kind() != v1::SET_CONTENTS_AT) continue;
       part.set_open_flags(v1::OPEN_MAY_CREATE);
       part.set_contents(DrawContents() + std::string(padding, '.'));
     }

@@ -38,9 +38,12 @@ uint32_t FactsOf(v1::CommandKind kind) {
     case v1::ADD_AT:
       return Fact::kReplicated | Fact::kAtPath | Fact::kSetsContents;
     case v1::DELETE_AT:
+    case v1::DELETE_FREE_AT:
       return Fact::kReplicated | Fact::kAtPath | Fact::kRemovesNode;
     case v1::NEW_SECRET:
       return Fact::kReplicated;
+    case v1::SET_TREE_ACL:
+      return Fact::kReplicated | Fact::kTakesAclChanger;
     case v1::SET_ACL:
       return Fact::kReplicated | Fact::kThroughHandle | Fact::kTakesAclChanger | Fact::kFenced;
     case v1::ACQUIRE:
@@ -81,7 +84,8 @@ v1::CommandKind ThroughHandle(v1::CommandKind kind) {
   switch (kind) {
     case v1::SET_CONTENTS_AT: return v1::SET_CONTENTS;
     case v1::ADD_AT: return v1::ADD;
-    case v1::DELETE_AT: return v1::DELETE;
+    case v1::DELETE_AT:
+    case v1::DELETE_FREE_AT: return v1::DELETE;
     case v1::GET_CONTENTS_AT: return v1::GET_CONTENTS;
     case v1::GET_STAT_AT: return v1::GET_STAT;
     case v1::READ_DIR_AT: return v1::READ_DIR;

@@ -17,6 +17,7 @@ struct AppliedEntry {
   absl::Span<const CoreEvent> changes;  // the events of the parts of a Batch; of another command, `event`
   const Effects& effects;               // of the whole step
   absl::Span<const cell::Notice> notices = {};  // The events that the cell gives its master to pass on.
+  const v1::Outcome* outcome = nullptr;         // Null before the entry is applied, and for a duplicate.
 };
 
 }  // namespace bramah::sim

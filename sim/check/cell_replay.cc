@@ -34,6 +34,7 @@ void CellReplay::Follow(const ProcessStep& step, Visit before, Visit after) {
     before(applied, cell);
     cell.Apply(event.index, entry.cluster_time(), command_, result_, unused);
     applied.notices = result_.notices;
+    if (!result_.duplicate) applied.outcome = &result_.outcome;
     after(applied, cell);
   }
   applied_ = view.applied;

@@ -124,6 +124,12 @@ inline constexpr CheckerInfo kCheckers[] = {
     {"name.last_address", "whatever the resolver does, every second dial of a name goes to the address where it was reached"},
     {"state.model", "each entry and each read gives what a second implementation of the cell gives, also after a snapshot"},
     {"cell.generation", "a generation never names two states of one path, also across removals and restores"},
+    {"acl.tree", "a tree has the given ACL names when its walk ends, and each change of a node had the right to it"},
+    {"lock.removal", "a removal by path ends no other session's hold without `force`"},
+    {"operator.rollback", "a client ends its session exactly at a master that lacks entries which the session has seen"},
+    {"operator.displaced", "a replica at another address than its recorded one dials no member and sends no request of Raft"},
+    {"operator.recovery", "the advice of status leads to one serving cell with all acknowledged writes, also after mistakes"},
+    {"operator.replaced", "a replica stands aside, and grants nothing, exactly when it has dialled a restore of its cell"},
 };
 inline constexpr size_t kCheckerCount = std::size(kCheckers);
 

@@ -20,6 +20,7 @@
 #include "sim/check/data/history_checker.h"
 #include "sim/check/data/reply_checker.h"
 #include "sim/check/data/stale_checker.h"
+#include "sim/check/data/tree_acl_checker.h"
 #include "sim/check/lock/belief_checker.h"
 #include "sim/check/lock/certainty_checker.h"
 #include "sim/check/lock/delay_checker.h"
@@ -53,6 +54,7 @@ struct IncarnationCheckers : ReplicaCheckers {
         delays(c.rho_ppm, reporter),
         handle_states(reporter),
         acls(reporter),
+        tree_acls(reporter),
         waits(c.replica_clocks, reporter, c.chosen_lease),
         replies(reporter) {}
 
@@ -63,6 +65,7 @@ struct IncarnationCheckers : ReplicaCheckers {
   DelayChecker delays;
   HandleStateChecker handle_states;
   AclChecker acls;
+  TreeAclChecker tree_acls;
   WriteWaitChecker waits;
   ReplyChecker replies;
   LogIndex applied_max;  // highest index that any replica was seen to apply
@@ -213,8 +216,10 @@ void Checkers::BeforeEntry(const AppliedEntry& entry, const cell::Cell& cell) {
   IncarnationCheckers& present = *state_->present;
   present.replies.CheckReads(entry.at, entry.event.index.Prev(), cell, entry.effects);
   present.ephemerals.BeforeEntry(entry, cell);
+  present.tree_acls.BeforeEntry(entry.command, cell);
   for (const CoreEvent& change : entry.changes) {
     present.acls.BeforeChange(entry.at, change, cell);
+    present.locks.BeforeChange(entry.at, change, entry.command, cell);
     if (!change.effect || !Is(change.command, Fact::kRemovesNode)) continue;
     const auto access =
         change.instance ? cell.AccessTo(change.session, change.instance) : cell.AccessOf(change.session, change.handle);
@@ -232,6 +237,7 @@ void Checkers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
     present.acls.AfterChange(entry.at, change, cell);
   }
   present.acls.AfterEntry(entry, cell);
+  present.tree_acls.AfterEntry(entry, cell);
   if (entry.event.effect) state_->generations.AfterEntry(entry.at, entry.command, cell);
   for (HistoryChecker& history : state_->histories) history.AfterEntry(cell.last(), cell.generation_floor());
   present.handle_states.AfterEntry(entry.at, cell);
@@ -239,7 +245,8 @@ void Checkers::AfterEntry(const AppliedEntry& entry, const cell::Cell& cell) {
   present.delays.LookAtPending(entry.at, cell.time(), cell.delays());
   const auto may_change_locks = [&cell](const CoreEvent& change) {
     // A wait that loses its right leaves the queue, and those behind it may be granted.
-    const bool may_withdraw = change.command == v1::SET_ACL || change.command == v1::SET_FEATURES ||
+    const bool may_withdraw = change.command == v1::SET_ACL || change.command == v1::SET_TREE_ACL ||
+                              change.command == v1::SET_FEATURES ||
                               (Is(change.command, Fact::kSetsContents) && cell.Exists("/acl"));
     return LockChecker::MayChangeLocks(change) || (change.effect && may_withdraw);
   };
@@ -384,6 +391,8 @@ void Checkers::ClientClockChanged(Time at, uint32_t client, const LocalClock& cl
   state_->proxy_caches.ClockChanged(client, clock);
   state_->certainties.ClockChanged(client, clock);
 }
+
+void Checkers::DiskEmptied(ReplicaId replica) { state_->disks[replica.value() - 1] = {}; }
 
 void Checkers::Restored(Time at, uint32_t incarnation, ReplicaId founder, const std::vector<FileOp>& ops, bool forked) {
   State& s = *state_;

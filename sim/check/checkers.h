@@ -88,6 +88,8 @@ class Checkers {
   void ClientClockChanged(Time at, uint32_t client, const LocalClock& clock);
 
   // ---- restores
+  // Before Restored: the replica will be a member of the next incarnation, and starts on an empty disk.
+  void DiskEmptied(ReplicaId replica);
   // All replicas of the cell are stopped, and `founder` starts the next incarnation on a disk made by `ops`. If the cell was
   // `forked`, its history is judged now, and what remains of its sessions is not followed.
   void Restored(Time at, uint32_t incarnation, ReplicaId founder, const std::vector<FileOp>& ops, bool forked);

@@ -215,6 +215,7 @@ History::Anomaly History::Done(Operation operation, const Pending& pending, cons
     case v1::CLOSE:
     case v1::POISON:
     case v1::SET_ACL:
+    case v1::SET_TREE_ACL:
     case v1::NEW_SECRET:
     case v1::GET_SEQUENCER:
     case v1::CHECK_SEQUENCER:
@@ -231,6 +232,7 @@ History::Anomaly History::Done(Operation operation, const Pending& pending, cons
     case v1::SET_CONTENTS_AT:  // pending.kind is the one through a handle
     case v1::ADD_AT:
     case v1::DELETE_AT:
+    case v1::DELETE_FREE_AT:
     case v1::GET_CONTENTS_AT:
     case v1::GET_STAT_AT:
     case v1::READ_DIR_AT:

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "core/api/path.h"
 #include "core/api/sequencer.h"
 #include "sim/base/command_facts.h"
 
@@ -11,6 +12,18 @@ namespace bramah::sim {
 namespace {
 
 AclRemark Sets(const v1::Command& set) { return {set.compare() ? set.generation() + 1 : 0, true, NamesOf(set)}; }
+
+// `known`: the remarks of one name.
+void AddToEachInstance(const std::vector<Remark>& maybes, std::vector<Remark>& known) {
+  std::set<uint64_t> instances;
+  for (const Remark& remark : known) instances.insert(remark.instance);
+  for (Remark maybe : maybes) {
+    for (const uint64_t instance : instances) {
+      maybe.instance = instance;
+      known.push_back(maybe);
+    }
+  }
+}
 
 }  // namespace
 
@@ -23,6 +36,7 @@ RemarkBook::Asked RemarkBook::Ask(uint32_t client, const v1::Command& command, u
   remark.kind = kind;
   remark.called = now;
   if (kind == v1::SET_ACL) remark.acl = Sets(command);
+  if (kind == v1::SET_TREE_ACL) remark.acl.set = (command.tree_flags() & v1::TREE_CHECK) == 0;
   if (kind == v1::OPEN || kind == v1::CREATE) remark.acl.names = NamesOf(command);
   if (kind == v1::CHECK_SEQUENCER || kind == v1::SET_SEQUENCER) asked.sequencer = command.sequencer();
   if (kind == v1::CHECK_SEQUENCER || kind == v1::ACQUIRE || kind == v1::OPEN) remark.lock.mode = command.mode();
@@ -86,6 +100,9 @@ RemarkBook::Anomaly RemarkBook::Answered(const Asked& asked, const About& about,
       return std::nullopt;
     case v1::SET_ACL:
       return AclSet(remark, about.path, outcome);
+    case v1::SET_TREE_ACL:  // The answer does not say which nodes it has changed.
+      if (ok) Unknown(asked, about);
+      return std::nullopt;
     default:
       return ok ? Read(remark, asked.paged, about.path, outcome) : std::nullopt;
   }
@@ -174,7 +191,7 @@ void RemarkBook::Sequenced(const std::string& sequencer, Remark remark, v1::Code
 void RemarkBook::Unknown(const Asked& asked, const About& about) {
   Remark remark = asked.remark;
   const bool acquires = remark.kind == v1::ACQUIRE || (remark.kind == v1::OPEN && remark.lock.mode != v1::FREE);
-  if (!acquires && remark.kind != v1::SET_ACL) return;
+  if (!acquires && !remark.acl.set) return;
   // The library gives a revoked hold back when it cancels an Acquire of that handle, so a later Release may end nothing.
   Handle* const handle = acquires ? handles_.Find(remark.client, remark.lock.handle) : nullptr;
   if (handle != nullptr) handle->released = true;
@@ -184,20 +201,17 @@ void RemarkBook::Unknown(const Asked& asked, const About& about) {
   remark.instance = about.instance;
   remark.lock.kind = acquires ? LockRemark::kAsked : LockRemark::kNothing;
   if (remark.kind == v1::OPEN) return unknown_opens_[std::string(about.path)].push_back(remark);
+  if (remark.kind == v1::SET_TREE_ACL) return tree_steps_[std::string(about.path)].push_back(remark);
   Add(about.path, remark);
 }
 
 void RemarkBook::Close() {
-  for (auto& [path, opens] : std::exchange(unknown_opens_, {})) {
-    const auto known = remarks_.find(path);
-    if (known == remarks_.end()) continue;
-    std::set<uint64_t> instances;
-    for (const Remark& remark : known->second) instances.insert(remark.instance);
-    for (Remark& open : opens) {
-      for (const uint64_t instance : instances) {
-        open.instance = instance;
-        known->second.push_back(open);
-      }
+  for (const auto& [path, opens] : std::exchange(unknown_opens_, {})) {
+    if (const auto known = remarks_.find(path); known != remarks_.end()) AddToEachInstance(opens, known->second);
+  }
+  for (const auto& [top, steps] : std::exchange(tree_steps_, {})) {
+    for (auto& [path, known] : remarks_) {
+      if (path == top || IsBelow(path, top)) AddToEachInstance(steps, known);
     }
   }
 }

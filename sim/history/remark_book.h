@@ -44,7 +44,8 @@ class RemarkBook {
   Anomaly Answered(const Asked& asked, const About& about, uint64_t now, const v1::Outcome& outcome);
   void Unknown(const Asked& asked, const About& about);
   void Stopped(uint32_t client) { handles_.Forget(client); }
-  // No call follows. An Open with a lock mode and an unknown outcome may have acquired the lock of any instance of its name.
+  // No call follows. An Open with a lock mode and an unknown outcome may have acquired the lock of any instance of its name. A
+  // step through a tree may have set the ACLs of any node in it.
   void Close();
 
   const RemarksByPath& remarks() const { return remarks_; }
@@ -69,6 +70,7 @@ class RemarkBook {
   ByClient<HandleId, Handle> handles_;
   RemarksByPath remarks_;
   RemarksByPath unknown_opens_;  // without an instance
+  RemarksByPath tree_steps_;     // by the top, likewise
 };
 
 }  // namespace bramah::sim

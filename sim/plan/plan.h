@@ -136,10 +136,8 @@ inline Duration ChosenLeaseOf(const v1::Plan& plan, uint32_t number) {
 inline bool IsOfOperator(v1::Fault::Kind kind) {
   return (kind >= v1::Fault::UPGRADE && kind <= v1::Fault::WRONG_MEMBERS) || kind == v1::Fault::START_COPY;
 }
-// Whether the other cell of the plan is a copy of its own.
 inline bool FoundsWithAll(const v1::Plan& plan) { return plan.found_with_all() || plan.pods(); }
-// The end of a replica's endpoint after the operator has moved the whole cell once more. Clients reach it by its former one.
-inline constexpr char kMovedAgain[] = "n";
+// Whether the other cell of the plan is a copy of its own.
 inline bool HasCopy(const v1::Plan& plan) {
   return std::ranges::count(plan.fault(), v1::Fault::START_COPY, &v1::Fault::kind) > 0;
 }

@@ -71,7 +71,6 @@ enum class Stream : uint64_t {
   kSuperLogin = 62,   // whether ZooKeeper clients can log in as a superuser
   kLoop = 63,         // entity: client << 32 | operation, ordinal: time of the round
   kBacklog = 92,      // entity: pause << 32 | process, ordinal: source
-  kCopies = 91,       // entity: time of a look
 };
 
 [[nodiscard]] constexpr uint64_t Draw(uint64_t seed, Stream stream, uint64_t entity, uint64_t ordinal) {

@@ -34,8 +34,8 @@ void Grants::TrustsLateFrame(Time at, uint32_t client, bool trusts) {
   reporter_->Revoke(Excuse::kLateFrame, Subject::Client(client), at);
 }
 
-void Grants::Restoring(Time at) {
-  reporter_->Grant(Excuse::kLossyRestore, Subject::Cell(), at);
+void Grants::Restoring(Time at, bool is_complete) {
+  if (!is_complete) reporter_->Grant(Excuse::kLossyRestore, Subject::Cell(), at);
   reporter_->Revoke(Excuse::kUndetectableMistake, Subject::Cell(), at);
 }
 

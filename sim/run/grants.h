@@ -21,8 +21,8 @@ class Grants {
   void DiskLost(Time at, ProcessId replica);
   // A replica has acted on an operator's mistake before the world delivered any evidence to it.
   void Forked(Time at) { reporter_->Grant(Excuse::kUndetectableMistake, Subject::Cell(), at); }
-  // The old cell is over, and its backup is about to be judged; then it has been.
-  void Restoring(Time at);
+  // The old cell is over, and its backup is about to be judged; then it has been. A complete backup has no excuse.
+  void Restoring(Time at, bool is_complete);
   void Restored(Time at) { reporter_->Revoke(Excuse::kLossyRestore, Subject::Cell(), at); }
   // Whether the client still has a lease from a forked cell that a restore has replaced.
   void ReliesOnFork(Time at, uint32_t client, bool relies);

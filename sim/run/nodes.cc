@@ -109,6 +109,12 @@ const client::ClientView* ClientAt(const World& world, ProcessId process) {
   return node == nullptr ? nullptr : &static_cast<const ClientNode*>(node)->view();
 }
 
+std::optional<v1::StatusReply> StatusAt(const World& world, ProcessId process) {
+  const auto* const node = static_cast<const ServerNode*>(world.NodeOf(process));
+  if (node == nullptr || !node->view().ready || node->view().halted || world.IsPaused(process)) return std::nullopt;
+  return node->server().Status(world.ClockOf(process).ToLocal(world.now()));
+}
+
 raft::Refinements RefinementsOf(const v1::Knobs& knobs) {
   raft::Refinements refinements;
   refinements.pre_vote = !knobs.no_pre_vote();
@@ -119,6 +125,21 @@ raft::Refinements RefinementsOf(const v1::Knobs& knobs) {
   refinements.election_quorum = knobs.election_quorum();
   refinements.commit_quorum = knobs.commit_quorum();
   return refinements;
+}
+
+MemberList ListOf(const v1::Configuration& configuration) {
+  MemberList list;
+  for (const v1::Member& member : configuration.members()) list[member.id()] = member.endpoint();
+  return list;
+}
+
+void GiveList(const MemberList& list, replica::ServerConfig& config) {
+  config.bootstrap.clear_members();
+  for (const auto& [id, endpoint] : list) {
+    v1::Member& member = *config.bootstrap.add_members();
+    member.set_id(id);
+    member.set_endpoint(endpoint);
+  }
 }
 
 v1::Configuration ListOfMembers(uint32_t count) {
@@ -155,11 +176,7 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
     if (release.process() == EndpointOf(self.value())) config.features = kBaseline;
   }
   config.founding.with_all = FoundsWithAll(plan);
-  if (plan.pods() && self.value() < plan.replicas()) {
-    config.dialling.slot = (self.value() - 1) % founders + 1;
-    config.dialling.stride = founders;
-    config.dialling.listed = ListOfMembers(founders);
-  }
+  if (plan.pods() && self.value() < plan.replicas()) config.dialling.listed = EndpointOf((self.value() - 1) % founders + 1);
   config.founding.wait = knobs.founding_wait_ns();
   SetIf(config.admission.clients, knobs.clients_max());
   SetIf(config.admission.rate, knobs.request_rate());
@@ -182,6 +199,8 @@ replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self) {
   SetIf(config.limits.sessions_max, knobs.sessions_max());
   SetIf(config.limits.bytes_max, knobs.cell_bytes_max());
   SetIf(config.limits.children_max, knobs.children_max());
+  SetIf(config.limits.tree_changes_max, knobs.tree_step_max());
+  SetIf(config.limits.tree_visits_max, 2 * knobs.tree_step_max());
   SetIf(config.keepalive_spacing, knobs.keepalive_spacing_ns());
   config.zookeeper.sha1 = SimulatedSha1;
   config.zookeeper.reap_every = 2 * kSecond;

@@ -2,6 +2,7 @@
 #ifndef BRAMAH_SIM_RUN_NODES_H_
 #define BRAMAH_SIM_RUN_NODES_H_
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -76,8 +77,14 @@ class ClientNode : public Node {
 // Null while the process is down. REQUIRES: a replica; a client; of a world whose nodes are these.
 const replica::ServerView* ServerAt(const World& world, ProcessId process);
 const client::ClientView* ClientAt(const World& world, ProcessId process);
+// Returns what a replica would answer to `bramah status` now, if anything.
+std::optional<v1::StatusReply> StatusAt(const World& world, ProcessId process);
 
 raft::Refinements RefinementsOf(const v1::Knobs& knobs);
+// The endpoints of members, by id, as --members gives them.
+using MemberList = std::map<uint32_t, std::string>;
+MemberList ListOf(const v1::Configuration& configuration);
+void GiveList(const MemberList& list, replica::ServerConfig& config);
 // Returns the members 1 to `count` at their first endpoints.
 v1::Configuration ListOfMembers(uint32_t count);
 replica::ServerConfig MakeServerConfig(const v1::Plan& plan, ReplicaId self);

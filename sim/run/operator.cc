@@ -5,9 +5,8 @@
 #include <tuple>
 #include <utility>
 
+#include "core/admin/recovery.h"
 #include "core/base/check.h"
-#include "core/raft/members.h"
-#include "core/storage/inspection.h"
 #include "sim/base/releases.h"
 #include "sim/plan/plan.h"
 #include "sim/plan/streams.h"
@@ -19,43 +18,8 @@ namespace {
 
 using Mistake = MistakeChecker::Mistake;
 
-Disk DiskAfter(const std::vector<FileOp>& ops) {
-  Disk disk;
-  std::vector<Blob> reads;
-  for (const FileOp& op : ops) BRAMAH_CHECK(!disk.Apply(op, &reads).has_value());
-  return disk;
-}
-
-// Everything is durable. The zeros at the end of a preallocated file are not written, which would be slow.
-Disk DiskWith(const std::map<FileId, std::string>& files) {
-  std::vector<FileOp> ops;
-  const auto add = [&ops](FileOp::Kind kind, FileId file) -> FileOp& {
-    FileOp& op = ops.emplace_back();
-    op.kind = kind;
-    op.file = file;
-    return op;
-  };
-  for (const auto& [file, bytes] : files) {
-    add(FileOp::kCreate, file);
-    add(FileOp::kZeroFill, file).length = bytes.size();
-    const size_t used =
-        file.kind == FileKind::kSegment ? std::min(bytes.size(), bytes.find_last_not_of('\0') + 1 + kSectorBytes) : bytes.size();
-    add(FileOp::kWrite, file).bytes = Blob(bytes.substr(0, used));
-    add(FileOp::kSyncData, file);
-  }
-  add(FileOp::kSyncDir, FileId());
-  return DiskAfter(ops);
-}
-
-storage::Inspection InspectFiles(const std::map<FileId, std::string>& files) {
-  std::vector<FileInfo> listed;
-  std::vector<Blob> contents;
-  for (const auto& [file, bytes] : files) {
-    listed.push_back({file, bytes.size()});
-    contents.emplace_back(bytes);
-  }
-  return storage::Inspect(listed, contents);
-}
+// The copy of "r2m" is at "s2m".
+std::string EndpointOfCopy(const std::string& endpoint) { return "s" + endpoint.substr(1); }
 
 }  // namespace
 
@@ -71,11 +35,11 @@ void Operator::Act(const v1::Fault& fault, ProcessId replica) {
   if (fault.kind() == v1::Fault::UPGRADE) return Upgrade(replica, fault.for_ns());
   if (fault.kind() == v1::Fault::WRONG_MEMBERS) return GiveWrongMembers(fault, replica);
   if (fault.kind() == v1::Fault::EMPTY_DIRECTORY) return EmptyDirectory(replica, fault.for_ns());
-  if (fault.kind() == v1::Fault::COPY_DIRECTORY) copies_[replica] = FilesOf(replica);
+  if (fault.kind() == v1::Fault::COPY_DIRECTORY) copies_[replica] = FilesOn(world_.DiskOf(replica));
   if (fault.kind() == v1::Fault::ROLL_BACK) Lose(replica, fault.for_ns(), copies_[replica], Mistake::kOlderCopy);
   if (fault.kind() == v1::Fault::MOVE) Move(fault, replica);
   if (fault.kind() == v1::Fault::START_COPY && !world_.GoneForGood(replica) && !world_.EndpointAt(replica).empty()) {
-    started_copies_.Start(fault, replica, DiskWith(FilesOf(replica)), /*has_log=*/!IsEmpty(replica));
+    StartCopy(fault, replica);
   }
   if (fault.kind() == v1::Fault::RESTORE) {
     backup::Backup from;
@@ -92,7 +56,6 @@ void Operator::Upgrade(ProcessId replica, Duration down_for) {
 // Replicas that move at the same instant get the same list.
 void Operator::Move(const v1::Fault& fault, ProcessId replica) {
   moves_.push_back({replica, world_.now(), /*by_list=*/fault.amount() == 0});
-  for (ProcessId founder = 0; founder < FoundersOf(plan_); ++founder) moved_early_ = moved_early_ || IsEmpty(founder);
   world_.SetEndpoint(replica, EndpointOf(replica + 1, /*moved=*/true));
   world_.Restart(replica, fault.for_ns());
   for (const Moved& move : moves_) {
@@ -102,39 +65,70 @@ void Operator::Move(const v1::Fault& fault, ProcessId replica) {
   }
 }
 
-// The manual moves either all members at once, by their lists, or one at a time, which the cell has to record.
-bool Operator::MovedByManual() const {
-  const auto& members = checkers_.members().members();
-  const auto is_gone = [this](const v1::Member& member) { return world_.GoneForGood(member.id() - 1); };
-  if (moved_early_ || std::ranges::any_of(members, is_gone)) return false;
-  const auto has_moved_with_first = [this](const v1::Member& member) {
-    return std::ranges::any_of(moves_, [&](const Moved& move) {
-      return move.replica + 1 == member.id() && move.by_list && move.at == moves_.front().at;
-    });
-  };
-  if (std::ssize(moves_) == members.size() && std::ranges::all_of(members, has_moved_with_first)) return true;
-  const v1::Member* const recorded = raft::FindMember(checkers_.members(), ReplicaId(moves_.front().replica + 1));
-  return moves_.size() == 1 && recorded != nullptr && recorded->endpoint() == world_.EndpointAt(moves_.front().replica);
+// The copy has no list of founders, so it founds no cell if its log is empty.
+void Operator::StartCopy(const v1::Fault& fault, ProcessId replica) {
+  const ProcessId process = world_.processes() + replica;
+  world_.Restart(process, fault.for_ns());
+  world_.Restart(process, kNever);
+  const std::string endpoint = EndpointOfCopy(world_.EndpointAt(replica));
+  const bool keeps_list = !IsEmpty(replica) && (fault.amount() == replica + 1 || fault.amount() > world_.replicas());
+  Nodes::Copy& copy = nodes_.CopyOf(replica);
+  copy.config = nodes_.ConfigOf(replica);
+  copy.config.bootstrap.clear_members();
+  replica::PeerDialling& dialling = copy.config.dialling;
+  dialling.listed = keeps_list ? world_.EndpointAt(replica) : endpoint;
+  if (!dialling.listen.empty()) dialling.listen = endpoint;
+  copy.keeps_address = keeps_list && dialling.listen.empty();
+  world_.ReplaceDisk(process, DiskWith(FilesOn(world_.DiskOf(replica))), /*lost=*/false);
+  world_.SetEndpoint(process, endpoint);
+  world_.Revive(process);
 }
 
-// Whatever the logs and the lists say, all replicas take the site of a list whose endpoints are all new.
-void Operator::MoveAll() {
-  world_.Note("the operator moves the whole cell");
-  v1::Configuration list = ListOfMembers(world_.replicas());
-  for (v1::Member& member : *list.mutable_members()) {
-    const ProcessId replica = member.id() - 1;
-    member.set_endpoint(world_.EndpointAt(replica) + kMovedAgain);
-    if (world_.GoneForGood(replica)) continue;
-    world_.SetEndpoint(replica, member.endpoint());
-    world_.Restart(replica, 0);
-  }
+// The advice is to return the replicas or to restore. Only a cell that has had a master can be restored.
+bool Operator::FollowAdvice() {
+  std::vector<v1::StatusReply> answers;
+  MemberList present;
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
-    replica::ServerConfig& config = nodes_.ConfigOf(replica);
-    config.dialling.listed = list;
-    for (v1::Member& member : *config.bootstrap.mutable_members()) member = list.members(static_cast<int>(member.id() - 1));
-    if (!IsEmpty(replica)) config.bootstrap.clear_members();
+    std::optional<v1::StatusReply> status = StatusAt(world_, replica);
+    if (!status.has_value() || status->standing() == v1::STANDING_JOINING || status->standing() == v1::STANDING_REMOVED) continue;
+    answers.push_back(*std::move(status));
+    if (!world_.HasLostDisk(replica)) present[replica + 1] = world_.EndpointAt(replica);
   }
-  // The operator interrupts a `members move` that may still wait, because the endpoint that it names is gone.
+  if (std::ranges::all_of(answers, [](const v1::StatusReply& answer) { return answer.last_index() == 0; })) {
+    world_.Note("the operator gives all founders the same list");
+    for (uint32_t id = 1; id <= FoundersOf(plan_); ++id) present[id] = world_.EndpointAt(id - 1);
+    StartAt(present);
+    return true;
+  }
+  const admin::Advice advice = admin::Advise(answers);
+  if (advice.kind != admin::Advice::kRestore) return false;
+  InterruptMoves();
+  const v1::StatusReply& latest = answers[advice.latest];
+  const ProcessId founder = latest.member() - 1;
+  backup::Backup saved;
+  const bool holds_cell = SaveDirectory(world_.DiskOf(founder), nodes_.ConfigOf(founder).limits, saved);
+  const bool prefers_return = advice.complete && Dice(plan_.seed(), Stream::kRestore, world_.replicas()).Hit(300'000);
+  if (!holds_cell || saved.cell.id() == 0 || !present.contains(latest.member()) || prefers_return) {
+    world_.Note("the operator returns the replicas to their recorded addresses");
+    StartAt(ListOf(latest.configuration()));
+  } else {
+    world_.Note("the operator restores the cell from the directory of " + world_.NameOf(founder));
+    Restore(saved, founder, /*at_once_after=*/0, present, advice.complete);
+  }
+  return true;
+}
+
+void Operator::StartAt(const MemberList& list) {
+  for (const auto& [id, endpoint] : list) {
+    if (world_.GoneForGood(id - 1)) continue;
+    world_.Restart(id - 1, 0);
+    world_.SetEndpoint(id - 1, endpoint);
+    if (id <= FoundersOf(plan_)) GiveList(list, nodes_.ConfigOf(id - 1));
+  }
+}
+
+// A `members move` may still wait for a master, and name an endpoint that is about to go.
+void Operator::InterruptMoves() {
   for (const v1::Operation& operation : plan_.operation()) {
     if (operation.moves() == 0) continue;
     const ProcessId client = world_.replicas() + static_cast<ProcessId>(std::stoul(operation.client().substr(1))) - 1;
@@ -142,7 +136,7 @@ void Operator::MoveAll() {
   }
 }
 
-void Operator::Lose(ProcessId replica, Duration down_for, const Files& files, Mistake mistake) {
+void Operator::Lose(ProcessId replica, Duration down_for, const DirectoryFiles& files, Mistake mistake) {
   erred_ = true;
   world_.Restart(replica, down_for);
   world_.ReplaceDisk(replica, DiskWith(files), /*lost=*/true);
@@ -182,8 +176,6 @@ void Operator::GiveWrongMembers(const v1::Fault& fault, ProcessId replica) {
 
 void Operator::Finish() {
   pods_.End();
-  started_copies_.End();
-  if (!moves_.empty() && !MovedByManual()) MoveAll();
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
     if (world_.GoneForGood(replica)) continue;
     if (nodes_.ConfigOf(replica).features != kSimulatedFeatures) Upgrade(replica, 0);
@@ -194,8 +186,10 @@ void Operator::Finish() {
   }
 }
 
-void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after) {
+void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after, const MemberList& members,
+                       bool is_complete) {
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
+    if (members.contains(replica + 1)) continue;
     if (replica < founder || (replica > founder && !IsEmpty(replica))) world_.Restart(replica, kNever);
   }
   // Years pass on the wall clock between two restores, so that each cell has positions with high bits of its own.
@@ -203,7 +197,9 @@ void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration a
   backup::Founder chosen = *backup::NextFounder(from, clock_us);
   chosen.cell = "local";
   chosen.id = ReplicaId(founder + 1);
-  chosen.endpoint = plan_.pods() ? EndpointOf(1) : world_.EndpointAt(founder);  // Clients know only the pods.
+  chosen.members = members;
+  const std::string endpoint = plan_.pods() ? EndpointOf(1) : world_.EndpointAt(founder);  // Clients know only the pods.
+  chosen.members[founder + 1] = endpoint;
   // A clock may be slow or fast by rho; twice that is allowed for.
   const auto at_most = [this](Duration local) { return local + local / kMillion * 4 * RhoOf(plan_) + kMillisecond; };
   const Duration zookeeper = plan_.knobs().zk_timeout_ns() == 0 ? 0 : ZkTimeoutOf(plan_) * 3 / 2;
@@ -214,10 +210,16 @@ void Operator::Restore(const backup::Backup& from, ProcessId founder, Duration a
   zookeeper_opening_wait_ = at_most(chosen.wait == 0 ? 0 : chosen.wait + zookeeper_later);
   opens_at_ = world_.now() + down_for + zookeeper_opening_wait_;
   world_.Restart(founder, down_for);
-  if (plan_.pods()) world_.SetEndpoint(founder, chosen.endpoint);
+  if (plan_.pods()) world_.SetEndpoint(founder, endpoint);
+  for (const auto& [id, unused] : members) {
+    world_.Restart(id - 1, down_for);
+    world_.ReplaceDisk(id - 1, Disk(), /*lost=*/false);
+    GiveList(members, nodes_.ConfigOf(id - 1));
+    nodes_.ConfigOf(id - 1).founding.allowed = false;
+  }
   checkers_.MistakeMade(founder, Mistake::kNone);
   const std::vector<FileOp> ops = backup::Restore(from, chosen, Draw(plan_.seed(), Stream::kRestore, founder, 0));
-  checkers_.Restored(world_.now(), from, chosen, ops, at_once_after != 0);
+  checkers_.Restored(world_.now(), from, chosen, ops, is_complete);
   world_.TellRestored(from.cell);
   world_.ReplaceDisk(founder, DiskAfter(ops), /*lost=*/false);
   const uint32_t pods = pods_.Restored(founder);
@@ -264,7 +266,7 @@ bool Operator::RestoreFromDirectory() {
   };
   for (ProcessId replica = 0; replica < world_.replicas(); ++replica) {
     backup::Backup found;
-    if (backup::OfReplica(InspectFiles(FilesOf(replica)), found).has_value() || found.cell.id() == 0) continue;
+    if (!SaveDirectory(world_.DiskOf(replica), nodes_.ConfigOf(replica).limits, found) || found.cell.id() == 0) continue;
     if (!best.has_value() || rank(found) > rank(*best)) best = std::move(found);
   }
   const ProcessId founder = world_.replicas() - 1;
@@ -274,17 +276,10 @@ bool Operator::RestoreFromDirectory() {
   return true;
 }
 
-Operator::Files Operator::FilesOf(ProcessId replica) const {
-  Files files;
-  const Disk& disk = world_.DiskOf(replica);
-  for (const FileInfo& file : disk.List()) files[file.id] = disk.View(file.id).value_or("");
-  return files;
-}
-
 bool Operator::IsEmpty(ProcessId replica) const {
   if (const replica::ServerView* const view = ServerAt(world_, replica); view != nullptr && view->ready)
     return !view->log->last();
-  const storage::Inspection found = InspectFiles(FilesOf(replica));
+  const storage::Inspection found = InspectFiles(FilesOn(world_.DiskOf(replica)));
   return found.entries.empty() && !found.snapshot.has_value();
 }
 

@@ -11,7 +11,7 @@
 #include "core/backup/backup.h"
 #include "sim/check/operator/mistake_checker.h"
 #include "sim/plan/plan.pb.h"
-#include "sim/run/copies.h"
+#include "sim/run/directories.h"
 #include "sim/run/nodes.h"
 #include "sim/run/pods.h"
 #include "sim/world/world.h"
@@ -28,8 +28,6 @@ class Operator {
           Retire(replica);
         }) {}
 
-  Copies& copies() { return started_copies_; }
-  const Copies& copies() const { return started_copies_; }
   Pods& pods() { return pods_; }
   const Pods& pods() const { return pods_; }
 
@@ -39,9 +37,12 @@ class Operator {
   std::string_view WhyNot(const v1::Fault& fault, ProcessId replica);
   // Keeps a backup file for a later restore.
   void Keep(const std::string& file) { backups_.push_back(file); }
-  // When faults end: completes upgrades and corrects member lists. If replicas were moved in a way that the manual does not
-  // allow, moves the whole cell.
+  // When faults end: completes upgrades and corrects member lists.
   void Finish();
+  // Whether a replica was moved, so that the cell may need FollowAdvice.
+  bool moved() const { return !moves_.empty(); }
+  // Does what `bramah status` advises for a cell without a master. Returns false if it advises nothing.
+  bool FollowAdvice();
 
   // Whether a mistake was made.
   bool erred() const { return erred_; }
@@ -63,7 +64,6 @@ class Operator {
   void CheckMistakes();
 
  private:
-  using Files = std::map<FileId, std::string>;
   struct Moved {
     ProcessId replica;
     Time at;
@@ -72,15 +72,18 @@ class Operator {
 
   void Upgrade(ProcessId replica, Duration down_for);
   void Move(const v1::Fault& fault, ProcessId replica);
-  bool MovedByManual() const;
-  void MoveAll();
-  void Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after);
-  void Lose(ProcessId replica, Duration down_for, const Files& files, MistakeChecker::Mistake mistake);
+  void StartCopy(const v1::Fault& fault, ProcessId replica);
+  // Restarts the members of `list` at its endpoints, and gives it to the founders among them.
+  void StartAt(const MemberList& list);
+  void InterruptMoves();
+  // `members`: those of the new cell; empty: only the founder. `is_complete`: `status` has promised that no write is lost.
+  void Restore(const backup::Backup& from, ProcessId founder, Duration at_once_after, const MemberList& members = {},
+               bool is_complete = false);
+  void Lose(ProcessId replica, Duration down_for, const DirectoryFiles& files, MistakeChecker::Mistake mistake);
   void EmptyDirectory(ProcessId replica, Duration down_for);
   // Stops a pod's replica, whose directory is set aside or lost.
   void Retire(ProcessId replica);
   void GiveWrongMembers(const v1::Fault& fault, ProcessId replica);
-  Files FilesOf(ProcessId replica) const;
   bool IsEmpty(ProcessId replica) const;
 
   const v1::Plan& plan_;
@@ -88,13 +91,11 @@ class Operator {
   Nodes& nodes_;
   OperatorCheckers& checkers_;
   Pods pods_;
-  Copies started_copies_{world_, nodes_};
   std::vector<std::string> backups_;
   uint32_t restores_ = 0;
-  std::map<ProcessId, Files> copies_;
+  std::map<ProcessId, DirectoryFiles> copies_;
   std::set<ProcessId> misconfigured_;
   std::vector<Moved> moves_;
-  bool moved_early_ = false;  // while a founder had no log
   bool erred_ = false;
   Time opens_at_ = 0;
   Duration opening_wait_ = 0;

@@ -51,17 +51,11 @@ Pods::Pods(World& world, OperatorCheckers& checkers, std::function<void(ProcessI
   }
 }
 
-std::optional<v1::StatusReply> Pods::StatusOf(ProcessId process) const {
-  const auto* const node = static_cast<const ServerNode*>(world_.NodeOf(process));
-  if (node == nullptr || !node->view().ready || node->view().halted || world_.IsPaused(process)) return std::nullopt;
-  return node->server().Status(world_.ClockOf(process).ToLocal(world_.now()));
-}
-
 void Pods::Look() {
   due_ = world_.now() + ElectionMinOf(world_.plan());
   Dice dice(world_.plan().seed(), Stream::kPods, static_cast<uint64_t>(world_.now()));
   for (Pod& pod : pods_) {
-    const std::optional<v1::StatusReply> own = StatusOf(pod.process);
+    const std::optional<v1::StatusReply> own = StatusAt(world_, pod.process);
     if (!own.has_value() && !world_.HaltOf(pod.process).has_value()) continue;
     if (pod.answer.has_value()) {
       if (dice.Hit(kPodAnswerArrivesPpm)) Decide(pod, own);
@@ -75,7 +69,7 @@ void Pods::Look() {
 void Pods::Ask(Pod& pod, const std::optional<v1::StatusReply>& own, Dice& dice) {
   const ProcessId asked = pods_[Below(dice.Roll(), pods_.size())].process;
   const Links& links = world_.links();
-  if (!links.IsCut(pod.process, asked) && !links.IsCut(asked, pod.process)) pod.answer = StatusOf(asked);
+  if (!links.IsCut(pod.process, asked) && !links.IsCut(asked, pod.process)) pod.answer = StatusAt(world_, asked);
   const bool misrouted = dice.Hit(kPodAnswerIsForeignPpm);
   const bool has_log = own.has_value() && own->last_index() != 0;
   if (misrouted && has_log && pod.answer.has_value()) MakeForeign(*pod.answer);

@@ -44,8 +44,6 @@ class Pods {
     std::optional<v1::StatusReply> answer = {};  // Another pod's status that is on its way to this pod.
   };
 
-  // Returns nothing unless the replica is ready, and is neither paused nor halted.
-  std::optional<v1::StatusReply> StatusOf(ProcessId process) const;
   // In Ask and Decide, `own` is the status of the pod's replica. It is empty if that replica has halted.
   // Asks a random pod for its status, which becomes `pod.answer` if that pod can respond.
   void Ask(Pod& pod, const std::optional<v1::StatusReply>& own, Dice& dice);

@@ -110,11 +110,10 @@ class Run : public Observer {
     if (options_.timeline != nullptr) options_.timeline(at, render());
   }
   Time LookDue() const {
-    return std::min({liveness_.due(), expectations_.due(), operator_.pods().due(), operator_.copies().due(), options_.stop_at});
+    return std::min({liveness_.due(), expectations_.due(), operator_.pods().due(), options_.stop_at});
   }
   void Look() {
     if (operator_.pods().due() <= world_.now()) operator_.pods().Look();
-    if (operator_.copies().due() <= world_.now()) operator_.copies().Look();
     if (liveness_.due() <= world_.now()) liveness_.Look();
     if (expectations_.due() <= world_.now()) expectations_.Look();
     if (options_.stop_at <= world_.now()) group_.Stop();
@@ -241,6 +240,7 @@ RunResult Run::Execute() {
   result.events = world_.events();
   result.simulated = world_.now();
   result.probes = world_.probes();
+  result.probes.Merge(suite_.probes());
   result.slow = suite_.reporter()->slow();
   result.cases = suite_.reporter()->cases();
   result.excused = suite_.reporter()->ExcusedUntil(world_.now());

@@ -169,7 +169,9 @@ void Availability::Answered(Time at, ProcessId process, CallId call, const v1::O
     case v1::ADD_AT:
     case v1::DELETE:
     case v1::DELETE_AT:
+    case v1::DELETE_FREE_AT:
     case v1::SET_ACL:
+    case v1::SET_TREE_ACL:
     case v1::BATCH:
       return count(&Calls::writes);
     case v1::ACQUIRE:

@@ -22,6 +22,7 @@ std::string WhyItEnds(uint32_t reason) {
     case v1::END_TAKEN_OVER: return ": another client took it over";
     case v1::END_UNACKNOWLEDGED: return ": its lease ran out while the client acknowledged nothing";
     case v1::END_BY_OPERATOR: return ": an operator ended it";
+    case v1::END_ROLLED_BACK: return ": the master lacks entries that the session has seen";
     default: return ": " + v1::SessionEnd_Name(static_cast<v1::SessionEnd>(reason));
   }
 }

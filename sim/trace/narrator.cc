@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "core/base/time_text.h"
 #include "core/client/client.h"
+#include "sim/base/command_facts.h"
 #include "sim/base/short_text.h"
 #include "sim/base/timeline_phrases.h"
 #include "sim/plan/meanings.h"
@@ -81,7 +82,7 @@ std::string OutcomeText(const v1::Outcome& outcome) {
   std::string text = v1::Code_Name(outcome.code());
   if (outcome.created()) text += ", created";
   if (outcome.content_generation() != 0) absl::StrAppend(&text, ", generation ", outcome.content_generation());
-  return text;
+  return ReadableText(text);
 }
 
 void Narrator::TellOf(Time at, ProcessId process, const std::string& what) const {
@@ -142,7 +143,7 @@ std::string Narrator::WhyReleased(SessionId holder, const Effects& effects) cons
     if (releases && event.session == holder) return ", after its " + v1::CommandKind_Name(kind);
     if ((kind == v1::EXPIRE_SESSION || kind == v1::END_SESSION) && event.session == holder)
       return ", because its session has ended";
-    if (kind == v1::DELETE || kind == v1::DELETE_AT) why = ", after a DELETE by " + ClientOf(event.session);
+    if (Is(kind, Fact::kRemovesNode)) why = ", after a DELETE by " + ClientOf(event.session);
   }
   return why;
 }

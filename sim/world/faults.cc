@@ -294,7 +294,8 @@ void World::StrikeProcess(const Strike& strike, Host& host) {
       host.rate.slew_ppm = SlewOf(fault);
       return SetClock(host, 0);
     case v1::Fault::TRANSFER:
-      return Feed(host.id, TransferLeadership());
+      if (host.node != nullptr && !host.paused) Step(host, TransferLeadership(), 0);
+      return;
     case v1::Fault::UPGRADE:
     case v1::Fault::MOVE:
     case v1::Fault::COPY_DIRECTORY:

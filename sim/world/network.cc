@@ -129,9 +129,7 @@ ProcessId World::Dialled(const Host& host, ConnId conn, std::string_view endpoin
   std::vector<ProcessId> found;
   for (ProcessId replica = 0; replica < replicas_; ++replica) {
     const Host& other = *hosts_[replica];
-    const bool is_former = host.actor != nullptr && other.endpoint.ends_with(kMovedAgain) &&
-                           std::string_view(other.endpoint).substr(0, other.endpoint.size() - 1) == endpoint;
-    if (other.endpoint == endpoint || is_former) return Reached(host.id, replica);
+    if (other.endpoint == endpoint) return Reached(host.id, replica);
     if (endpoint == kBalancer && other.node != nullptr && other.node->healthy()) found.push_back(replica);
   }
   const uint64_t draw = Draw(plan_.seed(), Stream::kBalancer, host.id, FoldHash(host.incarnation, conn.value()));

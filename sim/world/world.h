@@ -104,10 +104,6 @@ class World {
   // Notifies one more observer, which outlives the world. Before the first Advance.
   void AddObserver(Observer* observer);
   // Without it every LOSE_DISK takes the disk.
-  // Gives a running process an input from outside the world.
-  void Feed(ProcessId process, const Input& input) {
-    if (hosts_[process]->node != nullptr && !hosts_[process]->paused) Step(*hosts_[process], input, 0);
-  }
   void SpareDisksIf(CanSpare can_spare) { can_spare_ = std::move(can_spare); }
   // Without it such faults do nothing.
   void OperateWith(Operate operate, WhyNotOperate why_not = nullptr) {

@@ -91,15 +91,15 @@ class Life(Case):
             "kubectl exec demo-3 -- bramah snapshot save - --dir /data/replica > last.backup"))
         here.must("bramah snapshot verify last.backup")
         here.lose_volumes(1, 2, 3)
-        first = here.must("kubectl get configmap demo-watcher -o jsonpath={.data.spares}").split()[0]
+        members = here.must("kubectl get configmap demo-watcher -o jsonpath={.data.members}")
         here.until("the backup is restored", lambda: here.succeeds(
-            f"kubectl exec -i demo-1 -- bramah snapshot restore - --dir /data/replica --listen {first} < last.backup"))
+            f"kubectl exec -i demo-1 -- bramah snapshot restore - --members {members} --id 1 --dir /data/replica < last.backup"))
         here.must(f"{UPGRADE} --set paused=false && kubectl delete pod -l {PODS}")
-        here.add_spares(2, 3)
         here.await_ready(1, 2, 3)
+        self.assertEqual(here.members(), {pod: here.endpoint(pod) for pod in (1, 2, 3)})
         self.assertIn("kept", here.must(here.client("ls /ls/local")))
 
-    def test_a_clone_and_its_original_do_not_affect_each_other(self) -> None:
+    def test_cloned_volumes_neither_serve_nor_affect_their_original(self) -> None:
         original, clone = self.here, Namespace(certificates_of=self.here)
         self.addCleanup(clone.clear)
         original.install()
@@ -112,19 +112,16 @@ class Life(Case):
         for pod in (1, 2, 3):
             clone.provide_volume(f"data-demo-{pod}", copy_of=original.volume(f"data-demo-{pod}"))
         clone.must(INSTALL)
-        clone.until("the clone's pods are ready", lambda: {"demo-1", "demo-2", "demo-3"} <= clone.ready(), 120)
+        for pod in (1, 2, 3):
+            clone.until("the clone has found its original", lambda: "original_runs" in clone.run(f"kubectl logs demo-{pod}").stdout)
         original.must(f"kubectl delete pod demo-{original.status()['master']}")
-        cells = {"original": original, "clone": clone}
-        for name, cell in cells.items():
-            cell.await_ready(1, 2, 3, "watcher")
-            cell.await_service()
-            cell.must(cell.client(f"put /ls/local/{name} x"))
-        for name, cell in cells.items():
-            for listing in (cell.client("ls /ls/local"), "kubectl exec deploy/demo-watcher -- bramah ls /ls/local"):
-                self.assertEqual({"shared", *cells} & set(cell.must(listing).split()), {"shared", name})
-            for pod in (1, 2, 3):
-                self.assertEqual(cell.get(f"pod demo-{pod}")["status"]["containerStatuses"][0]["restartCount"], 0)
-                self.assertEqual(list(cell.volume(f"data-demo-{pod}").glob("*.former-*")), [])
+        original.await_ready(1, 2, 3, "watcher")
+        original.await_service()
+        original.must(original.client("rm /ls/local/shared"))
+        self.assertEqual({"demo-1", "demo-2", "demo-3"} & clone.ready(), set())
+        for pod in (1, 2, 3):
+            self.assertEqual(original.get(f"pod demo-{pod}")["status"]["containerStatuses"][0]["restartCount"], 0)
+            self.assertEqual(list(original.volume(f"data-demo-{pod}").glob("*.former-*")), [])
         self.assertEqual(original.members(), {pod: original.endpoint(pod) for pod in (1, 2, 3)})
 
     def test_a_replica_among_those_of_another_cell_is_unready(self) -> None:

@@ -59,11 +59,10 @@ class Cell:
         self._processes.append(process)
         return process
 
-    def start_replica(self, program: str, member: int, *membership: str) -> None:
-        """The options in `membership` replace the list of all members."""
+    def start_replica(self, program: str, member: int) -> None:
         self.replicas[member] = self.start(
             f"r{member}", program, "server", "--cell", "demo", "--id", str(member), "--dir", f"cell/r{member}",
-            *(membership or ("--members", self.members)), "--zookeeper", self.zookeeper[member], *self._options)
+            "--members", self.members, "--zookeeper", self.zookeeper[member], *self._options)
 
     def start_holder(self, name: str, program: str, *arguments: str) -> subprocess.Popen[bytes]:
         """Starts `bramah lock`, whose command writes NAME.sequencer and runs until the standard input is closed."""

@@ -16,7 +16,7 @@ from kazoo.security import make_acl
 
 # Below the range from which the kernel chooses, so no connection of the test can take one.
 PORTS = list(range(21301, 21307))
-FORMER_PORTS = list(range(21311, 21317))  # before a move or a restore
+FORMER_PORTS = list(range(21311, 21317))  # before a restore
 # The test reads the stored locks before their sessions expire. A ZooKeeper session of ten minutes selects the newest encoding of
 # the state. The first nodes are written before the third member starts.
 OPTIONS = ["--lease", "60s", "--zookeeper-timeout-max", "10m", "--found-with", "majority"]
@@ -113,34 +113,23 @@ def finish_cell(cell: Cell, program: str, client: Any) -> dict[str, Any]:
     return {"members": cell.members, "started": list(cell.replicas), "locks": locks, "nodes": nodes}
 
 
-def move(cell: Cell, program: str) -> None:
-    with Cell(FORMER_PORTS, *OPTIONS) as former:
-        begin_cell(former, program)
-    for member in cell.endpoints:
-        cell.start_replica(program, member)
-
-
 def restore(cell: Cell, program: str) -> None:
     with Cell(FORMER_PORTS, *OPTIONS) as former:
         begin_cell(former, program)
         former.run(program, "snapshot", "save", "former.snap")
     for member in former.replicas:
         shutil.rmtree(f"cell/r{member}")
-    (first, endpoint), *others = cell.endpoints.items()
-    cell.run(program, "snapshot", "restore", "former.snap", "--id", str(first), "--dir", f"cell/r{first}", "--listen", endpoint,
-             "--at-once")
-    cell.start_replica(program, first, "--members", f"{first}={endpoint}")
-    for member, listen in others:
-        cell.start_replica(program, member, "--listen", listen, "--join", endpoint)
-        wait_for(f"replica {member} joins", lambda: cell.attempt(program, "members", "add", f"{member}={listen}").returncode == 0)
+    first = min(cell.endpoints)
+    cell.run(program, "snapshot", "restore", "former.snap", "--members", cell.members, "--id", str(first),
+             "--dir", f"cell/r{first}", "--at-once")
+    for member in cell.endpoints:
+        cell.start_replica(program, member)
     hold_lock(cell, program, "early")  # No lock outlives a restore.
 
 
 def record_cell(program: str, history: str | None) -> dict[str, Any]:
     with Cell(PORTS, *OPTIONS, ids=(4, 5, 6) if history == "restored" else (1, 2, 3)) as cell:
-        if history == "moved":
-            move(cell, program)
-        elif history == "restored":
+        if history == "restored":
             restore(cell, program)
         else:
             begin_cell(cell, program, with_third=history != "two-of-three")
@@ -174,7 +163,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", type=Path, help="the `bramah` of the release")
     parser.add_argument("folder", type=Path, help="where the files go")
-    parser.add_argument("--history", choices=["two-of-three", "moved", "restored"],
+    parser.add_argument("--history", choices=["two-of-three", "restored"],
                         help="record a cell with such a past, and no simulations")
     options = parser.parse_args()
     program, folder = str(options.program.resolve()), options.folder.resolve()

@@ -48,11 +48,31 @@ bramah_call* StartWrite(bramah_session* session, const char* sequencer, const ch
                      [&](Session& open) { return open.WriteAsync(path, contents, *wanted); });
 }
 
-// Starts the removal of a tree, which `sequencer` fences unless it is null.
-bramah_call* StartTreeRemoval(bramah_session* session, const char* sequencer, const char* path) {
-  return StartChange(session, path, AsField(BRAMAH_FIELD_VALUE), [&](Session& open) {
-    return sequencer == nullptr ? RemoveTreeAsync(open, path) : RemoveTreeIfHeldAsync(open, path, sequencer);
-  });
+RemoveOptions RemoveOptionsFrom(uint64_t flags) { return {.force = (flags & BRAMAH_FORCE) != 0}; }
+
+bramah_call* StartTreeAcl(bramah_session* session, const char* path, const bramah_tree_acl& given) {
+  const absl::StatusOr<WriteOptions> compared = WriteOptionsFrom(given.flags, given.generation);
+  if (!compared.ok()) return Ended(compared.status());
+  Acl acl;
+  for (const auto& [name, text] : {std::pair(&acl.read, given.read), {&acl.write, given.write}, {&acl.change, given.change}}) {
+    // An unset variable must not pass for NULL, which leaves the tree as open as it was.
+    if (text != nullptr && *text == '\0') return Ended(BadOption("an ACL name is empty", "name an ACL, or leave the name out"));
+    if (text != nullptr) *name = text;
+  }
+  if ((acl.read + acl.write + acl.change).empty()) return Ended(BadOption("no ACL name is given", "set read, write or change"));
+  const auto counts = std::make_shared<std::pair<uint64_t, uint64_t>>();
+  const TreeAclOptions options{.replace_shared = (given.flags & BRAMAH_REPLACE_SHARED) != 0,
+                               .skip_denied = (given.flags & BRAMAH_SKIP_DENIED) != 0,
+                               .generation = compared->generation,
+                               .new_generation = &counts->first,
+                               .keep_restricted = (given.flags & BRAMAH_KEEP_RESTRICTED) != 0,
+                               .skipped = &counts->second};
+  const auto describe = [counts](uint64_t changed) {
+    const auto [generation, skipped] = *counts;
+    const Row row{{BRAMAH_FIELD_VALUE, changed}, {BRAMAH_FIELD_ACL_GENERATION, generation}, {BRAMAH_FIELD_SKIPPED, skipped}};
+    return Outcome{{row}};
+  };
+  return StartChange(session, path, describe, [&](Session& open) { return SetTreeAclAsync(open, path, acl, options); });
 }
 
 // Adds a step of the kind BRAMAH_STEP_IF_HELD, which has a lock, or else a sequencer.
@@ -70,6 +90,7 @@ absl::Status AddFence(const bramah_step& step, Batch& batch) {
 uint64_t FlagsAllowedIn(const bramah_step& step) {
   if (step.kind == BRAMAH_STEP_WRITE) return BRAMAH_COMPARE;
   if (step.kind == BRAMAH_STEP_ADD) return BRAMAH_BOUNDED;
+  if (step.kind == BRAMAH_STEP_REMOVE) return BRAMAH_FORCE;
   return 0;
 }
 
@@ -98,7 +119,7 @@ absl::Status AddStep(const bramah_step& step, Batch& batch) {
     case BRAMAH_STEP_CREATE: batch.Create(path, contents); break;
     case BRAMAH_STEP_CREATE_DIRECTORY: batch.CreateDirectory(path); break;
     case BRAMAH_STEP_ADD: batch.Add(path, step.delta, step.flags == 0 ? Bounds() : Bounds{step.least, step.most}); break;
-    case BRAMAH_STEP_REMOVE: batch.Remove(path); break;
+    case BRAMAH_STEP_REMOVE: batch.Remove(path, RemoveOptionsFrom(step.flags)); break;
     case BRAMAH_STEP_OTHERWISE: batch.Otherwise(); break;
     case BRAMAH_STEP_WRITE: {
       const absl::StatusOr<WriteOptions> options = WriteOptionsFrom(step.flags, step.generation);
@@ -156,22 +177,52 @@ bramah_call* bramah_add(bramah_session* session, const char* path, int64_t delta
   });
 }
 
-bramah_call* bramah_remove(bramah_session* session, const char* path) {
-  return StartChange(session, path, kDefaultDescribe, [&](Session& open) { return open.RemoveAsync(path); });
-}
+bramah_call* bramah_remove(bramah_session* session, const char* path) { return bramah_remove_with(session, path, 0, 0); }
 
 bramah_call* bramah_remove_if(bramah_session* session, const char* path, uint64_t generation) {
-  return StartChange(session, path, kDefaultDescribe, [&](Session& open) { return open.RemoveIfAsync(path, generation); });
+  return bramah_remove_with(session, path, BRAMAH_COMPARE, generation);
+}
+
+bramah_call* bramah_remove_with(bramah_session* session, const char* path, uint64_t flags, uint64_t generation) {
+  return Operate({}, [&] {
+    if (const absl::Status status = CheckFlags(flags, BRAMAH_FORCE | BRAMAH_COMPARE); !status.ok()) return Ended(status);
+    const absl::StatusOr<WriteOptions> compared = WriteOptionsFrom(flags, generation);
+    if (!compared.ok()) return Ended(compared.status());
+    return StartChange(session, path, kDefaultDescribe, [&, options = RemoveOptionsFrom(flags)](Session& open) {
+      return compared->generation.has_value() ? open.RemoveIfAsync(path, generation, options) : open.RemoveAsync(path, options);
+    });
+  });
 }
 
 bramah_call* bramah_make_directories(bramah_session* session, const char* path) {
   return StartChange(session, path, kDefaultDescribe, [&](Session& open) { return MakeDirectoriesAsync(open, path); });
 }
 
-bramah_call* bramah_remove_tree(bramah_session* session, const char* path) { return StartTreeRemoval(session, nullptr, path); }
+bramah_call* bramah_remove_tree(bramah_session* session, const char* path) {
+  return bramah_remove_tree_with(session, path, 0, nullptr);
+}
 
 bramah_call* bramah_remove_tree_if_held(bramah_session* session, const char* sequencer, const char* path) {
-  return Operate({{"sequencer", sequencer}}, [&] { return StartTreeRemoval(session, sequencer, path); });
+  return bramah_remove_tree_with(session, path, BRAMAH_FENCED, sequencer);
+}
+
+bramah_call* bramah_remove_tree_with(bramah_session* session, const char* path, uint64_t flags, const char* sequencer) {
+  const bool fenced = (flags & BRAMAH_FENCED) != 0;
+  return Operate({{"sequencer", fenced ? sequencer : ""}}, [&] {
+    if (const absl::Status status = CheckFlags(flags, BRAMAH_FORCE | BRAMAH_FENCED); !status.ok()) return Ended(status);
+    if (!fenced && sequencer != nullptr) return Ended(BadOption("a sequencer is set, but BRAMAH_FENCED is not", "add that flag"));
+    return StartChange(session, path, AsField(BRAMAH_FIELD_VALUE), [&, options = RemoveOptionsFrom(flags)](Session& open) {
+      return fenced ? RemoveTreeIfHeldAsync(open, path, sequencer, options) : RemoveTreeAsync(open, path, options);
+    });
+  });
+}
+
+bramah_call* bramah_set_tree_acl(bramah_session* session, const char* path, const bramah_tree_acl* acl) {
+  return Operate({}, [&] {
+    const uint64_t allowed = BRAMAH_REPLACE_SHARED | BRAMAH_KEEP_RESTRICTED | BRAMAH_SKIP_DENIED | BRAMAH_COMPARE;
+    const absl::StatusOr<bramah_tree_acl> given = ReadStruct(acl, allowed);
+    return given.ok() ? StartTreeAcl(session, path, *given) : Ended(given.status());
+  });
 }
 
 bramah_call* bramah_commit(bramah_session* session, const bramah_step* steps, size_t count) {

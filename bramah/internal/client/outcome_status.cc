@@ -74,6 +74,10 @@ constexpr Meaning kMeanings[] = {
      "reject the request, or check it with the cell that issued it"},
     {v1::PERMISSION_DENIED, StatusCode::kPermissionDenied, "permission_denied", "denies this operation to this principal",
      "use another principal, or have one that may read the node or its directory show their ACLs with 'bramah acl'"},
+    {v1::OTHER_ACL_BELOW, StatusCode::kFailedPrecondition, "shared_acl", "is restricted by another ACL than the given one",
+     "set `replace_shared` to replace such names, or `keep_restricted` to keep them"},
+    {v1::DENIED_BELOW, StatusCode::kPermissionDenied, "denied_below", "does not let this principal change its ACL",
+     "ask its owner, or set `skip_denied` to leave such nodes as they are"},
     {v1::TAKEOVER_REFUSED, StatusCode::kPermissionDenied, "takeover_refused",
      "refused the takeover: the token belongs to another principal", "use a token of this principal"},
     {v1::NOT_WRITABLE, StatusCode::kFailedPrecondition, "not_writable", "was opened for reading only", "open it with `write`"},
@@ -122,6 +126,7 @@ const char* CauseOf(uint32_t reason) {
     case v1::END_TAKEN_OVER: return "a later run of this program took over the session";
     case v1::END_UNACKNOWLEDGED: return "the program was too slow to acknowledge the cell's notifications";
     case v1::END_BY_OPERATOR: return "an operator ended the session";
+    case v1::END_ROLLED_BACK: return "the cell has lost entries that the session has seen, as on older copies of its directories";
     default: return "the session has ended";
   }
 }
@@ -145,6 +150,11 @@ absl::Status StatusOf(v1::Code code, std::string_view name, v1::CommandKind kind
     return StatusWith(StatusCode::kResourceExhausted, "too_large",
                       absl::StrCat(std::string(name), " has more names than a replica of this release can send"),
                       "upgrade the replicas, or spread the names over several directories");
+  }
+  if (code == v1::LOCK_CONFLICT && (kind == v1::DELETE || kind == v1::BATCH)) {
+    return StatusWith(StatusCode::kFailedPrecondition, "lock_conflict",
+                      absl::StrCat(std::string(name), " is locked by another session"),
+                      "wait until the lock is released, or set `force` to take it away");
   }
   for (const Meaning& known : kMeanings) {
     if (known.code != code) continue;

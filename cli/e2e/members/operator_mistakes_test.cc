@@ -125,19 +125,6 @@ TEST_F(OperatorMistakesTest, FoundingCanBeForbidden) {
   EXPECT_TRUE(Reports("never_found"));
 }
 
-TEST_F(OperatorMistakesTest, AllReplicasCanMoveAtOnce) {
-  Found(3);
-  for (const int id : {1, 2, 3}) {
-    EXPECT_TRUE(WaitFor([&] { return Run({"cat", "--read=stale", "--endpoints", at_[id], "/ls/demo/f"}).out == "kept"; }));
-  }
-  for (const int id : {1, 2, 3}) Kill(id);
-  for (const int id : {1, 2, 3}) Start(id, {"--members", List(3, 4)});
-  EXPECT_TRUE(Logs(*running_[1], "--members changes all addresses"));
-  environment_["BRAMAH_ENDPOINTS"] = at_[4] + "," + at_[5] + "," + at_[6];
-  EXPECT_EQ(Run({"cat", "/ls/demo/f", "--timeout=60s"}).out, "kept");
-  EXPECT_NE(Run({"members", "list"}).out.find(at_[6]), std::string::npos);
-}
-
 TEST_F(OperatorMistakesTest, TwoReplicasSwapAddressesByWayOfASpareOne) {
   Found(3);
   for (const int id : {1, 2, 3}) {

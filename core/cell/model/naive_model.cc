@@ -8,7 +8,9 @@
 namespace bramah::cell {
 namespace {
 
-bool NamesPath(v1::CommandKind kind) { return kind == v1::SET_CONTENTS_AT || kind == v1::ADD_AT || kind == v1::DELETE_AT; }
+bool NamesPath(v1::CommandKind kind) {
+  return kind == v1::SET_CONTENTS_AT || kind == v1::ADD_AT || kind == v1::DELETE_AT || kind == v1::DELETE_FREE_AT;
+}
 
 }  // namespace
 
@@ -86,6 +88,8 @@ Applied NaiveModel::Apply(uint64_t position, Time time, const v1::Command& comma
   const std::map<std::string, Node> before = nodes_;
   trusted_ = (features_ & v1::FEATURE_LOCKS) != 0 ? command.trusted_ns() : 0;
   released_.clear();
+  fences_.clear();
+  for (const v1::Command& guard : command.guards()) fences_.push_back(guard.sequencer());
   const bool checked_before = ChecksRights();
   applied_ = Change(position, time, command);
   if (ChecksRights()) DenyWaits();
@@ -227,7 +231,7 @@ Applied NaiveModel::Change(uint64_t position, Time time, const v1::Command& comm
   }
   const auto at_path = [](const v1::Command& part) { return NamesPath(part.kind()); };
   const auto malformed = [&](const v1::Command& part) {
-    const bool may_create = part.kind() != v1::DELETE_AT && !part.compare();
+    const bool may_create = !Removes(part) && !part.compare();
     return at_path(part) && (!part.sequencer().empty() || (part.open_flags() != 0 && !may_create));
   };
   const bool flawed = malformed(command) || std::any_of(command.parts().begin(), command.parts().end(), malformed) ||
@@ -239,7 +243,11 @@ Applied NaiveModel::Change(uint64_t position, Time time, const v1::Command& comm
   const bool names_path = at_path(command) || std::any_of(command.parts().begin(), command.parts().end(), at_path) ||
                           std::any_of(command.otherwise().begin(), command.otherwise().end(), at_path);
   const bool observes = (flags & v1::OPEN_OBSERVE) != 0 || (command.events() & v1::EVENT_LOCK_RELEASED) != 0;
-  if ((names_path && (features_ & v1::FEATURE_PATHS) == 0) || (observes && (features_ & v1::FEATURE_LOCKS) == 0)) {
+  const auto is_new = [](const auto& part) { return part.kind() == v1::DELETE_FREE_AT || part.kind() == v1::SET_TREE_ACL; };
+  const bool has_new =
+      is_new(command) || std::ranges::any_of(command.parts(), is_new) || std::ranges::any_of(command.otherwise(), is_new);
+  if ((names_path && (features_ & v1::FEATURE_PATHS) == 0) || (observes && (features_ & v1::FEATURE_LOCKS) == 0) ||
+      (has_new && (features_ & v1::FEATURE_TREES) == 0)) {
     outcome.set_code(v1::UNSUPPORTED);
     return applied_;
   }
@@ -366,6 +374,10 @@ v1::Outcome NaiveModel::Execute(const v1::Command& command) {
     if (good) secrets_.push_back({position_, offered});
     if (secrets_.size() > Secrets::kKept + 1) secrets_.erase(secrets_.begin());
     applied_.effect = good;
+    return outcome;
+  }
+  if (command.kind() == v1::SET_TREE_ACL) {
+    SetTreeAcl(command, outcome);
     return outcome;
   }
   if (NamesPath(command.kind())) {

@@ -31,7 +31,7 @@ class NaiveModel {
     bool uncovered;  // The master has not invalidated all that the entry would change, so it is not executed.
     size_t zookeeper_sessions;
     uint64_t zookeeper_bytes;
-    bool checks_covers;  // EXPIRE_LOCK_DELAYS leaves out the nodes that its `covers` do not name.
+    bool checks_covers;  // EXPIRE_LOCK_DELAYS and SET_TREE_ACL change only the nodes that their `covers` name.
   };
 
   explicit NaiveModel(const Limits& limits) : limits_(limits) {
@@ -116,7 +116,16 @@ class NaiveModel {
   bool IsTrue(const v1::Command& guard, v1::Code& refusal) const;
   // What the part of a Batch would answer if it were alone, and by how much it would let names and contents grow.
   std::pair<v1::Outcome, size_t> Try(const v1::Command& part) const;
-  // SET_CONTENTS_AT, ADD_AT, DELETE_AT.
+  static bool Removes(const v1::Command& command);
+  // Whether the node's lock has a holder that is neither the session nor named by a sequencer of the present entry.
+  bool IsHeldByOthers(const Node& node, uint64_t session) const;
+  void SetTreeAcl(const v1::Command& command, v1::Outcome& outcome);
+  // The paths at and below `top`, in the order of a walk.
+  std::vector<std::string> PathsOfTree(const std::string& top) const;
+  // Gives the node at `path` the names of a SET_TREE_ACL. Returns whether that has replaced a restriction below the top.
+  bool GiveNames(const v1::Command& command, const std::string& path, Node& node) const;
+  bool CoversNames(const v1::Command& command, const Node& node) const;
+  // SET_CONTENTS_AT, ADD_AT, DELETE_AT, DELETE_FREE_AT.
   void AtPath(const v1::Command& command, v1::Outcome& outcome);
   // Whether the command may need a position for what it makes.
   static bool MayMake(const v1::Command& command);
@@ -193,6 +202,7 @@ class NaiveModel {
   uint64_t generation_floor_ = 0;
   Duration trusted_ = 0;            // of the present entry
   std::vector<uint64_t> released_;  // instances whose locks lost a holder in it
+  std::vector<std::string> fences_;  // the sequencers of its guards
   std::map<std::string, Node> nodes_;
   std::map<uint64_t, std::pair<uint64_t, uint64_t>> sessions_;  // id -> nonce
   std::map<uint64_t, std::string> principals_;                   // by session

@@ -37,6 +37,10 @@ bool NaiveModel::MayMake(const v1::Command& command) {
   return command.kind() == v1::CREATE || (at_path && (command.open_flags() & v1::OPEN_MAY_CREATE) != 0);
 }
 
+bool NaiveModel::Removes(const v1::Command& command) {
+  return command.kind() == v1::DELETE || command.kind() == v1::DELETE_AT || command.kind() == v1::DELETE_FREE_AT;
+}
+
 std::pair<v1::Outcome, size_t> NaiveModel::Try(const v1::Command& part) const {
   NaiveModel alone = *this;
   alone.applied_ = Applied();
@@ -82,8 +86,7 @@ void NaiveModel::Batch(const v1::Command& batch, v1::Outcome& outcome) {
   }
   for (int i = 0; i < parts.size() && outcome.code() == v1::OK; ++i) {
     const v1::Command& part = parts.Get(i);
-    const bool removes = part.kind() == v1::DELETE || part.kind() == v1::DELETE_AT;
-    if (!removes || children.count(part.handle() == 0 ? part.path() : *PathOf(FindNamed(part)->instance)) == 0) continue;
+    if (!Removes(part) || children.count(part.handle() == 0 ? part.path() : *PathOf(FindNamed(part)->instance)) == 0) continue;
     outcome.set_failed(static_cast<uint32_t>(i));
     outcome.set_code(v1::PARTS_OVERLAP);
   }
@@ -93,9 +96,7 @@ void NaiveModel::Batch(const v1::Command& batch, v1::Outcome& outcome) {
   uint64_t made = position_ - static_cast<uint64_t>(std::count_if(parts.begin(), parts.end(), MayMake));
   judged_ = true;
   applied_.outcome.Clear();
-  const auto turn_of = [](const v1::Command& part) {
-    return MayMake(part) ? 0 : part.kind() == v1::DELETE || part.kind() == v1::DELETE_AT ? 2 : 1;
-  };
+  const auto turn_of = [](const v1::Command& part) { return MayMake(part) ? 0 : Removes(part) ? 2 : 1; };
   for (int turn = 0; turn < 3; ++turn) {
     for (int i = 0; i < parts.size(); ++i) {
       if (turn_of(parts.Get(i)) != turn) continue;

@@ -136,7 +136,7 @@ void NaiveModel::AtPath(const v1::Command& command, v1::Outcome& outcome) {
   Node& node = there ? nodes_[path] : Make(command, reserved_ != 0 ? reserved_ : position_);
   outcome.set_instance(node.instance);
   outcome.set_created(!there);
-  if (command.kind() == v1::DELETE_AT) {
+  if (Removes(command)) {
     Delete(command, path, outcome);
   } else if (command.kind() == v1::ADD_AT && there && !MayStill(command.session(), node.acl_read)) {
     outcome.set_code(v1::PERMISSION_DENIED);
@@ -282,8 +282,24 @@ void NaiveModel::Delete(const v1::Command& command, const std::string& path, v1:
     return outcome.set_code(v1::GENERATION_MISMATCH);
   }
   if (ChildCount(path) > 0) return outcome.set_code(v1::NOT_EMPTY);
+  if (command.kind() == v1::DELETE_FREE_AT && IsHeldByOthers(nodes_[path], command.session())) {
+    return outcome.set_code(v1::LOCK_CONFLICT);
+  }
   Take(path, {command.session(), command.handle()});
   applied_.effect = true;
+}
+
+bool NaiveModel::IsHeldByOthers(const Node& node, uint64_t session) const {
+  std::vector<Hold> others = node.holds;
+  for (const std::string& text : fences_) {
+    const std::optional<Sequencer> fence = Verify(text);
+    if (!fence.has_value() || fence->instance.value() != node.instance) continue;
+    const auto is_named = [&](const Hold& hold) {
+      return hold.generation == fence->generation.value() && hold.permit == fence->permit;
+    };
+    if (std::ranges::count_if(node.holds, is_named) == 1) std::erase_if(others, is_named);
+  }
+  return std::ranges::any_of(others, [session](const Hold& hold) { return hold.session != session; });
 }
 
 void NaiveModel::Take(const std::string& path, std::pair<uint64_t, uint64_t> by) {

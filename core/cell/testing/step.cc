@@ -47,7 +47,7 @@ constexpr Number kNumbers[] = {
     {"caches", &Step::caches},         {"permits", &Step::permits},
     {"acquires", &Step::acquires},
     {"forged", &Step::forged},         {"lease", &Step::lease},
-    {"trusted", &Step::trusted},
+    {"trusted", &Step::trusted},       {"tree_flags", &Step::tree_flags},
     {"made", &Step::made, [](int64_t path) { return kPaths[path].name; }},
     {"acl_read", &Step::acl_read, AclName},
     {"acl_write", &Step::acl_write, AclName},
@@ -169,8 +169,9 @@ void DrawBatch(Dice& dice, Step& step) {
 
 // Of what a path names.
 void DrawAtPath(Dice& dice, Step& step) {
-  step.kind = dice.Percent(50) ? v1::SET_CONTENTS_AT : dice.Percent(60) ? v1::ADD_AT : v1::DELETE_AT;
+  step.kind = dice.Percent(50) ? v1::SET_CONTENTS_AT : dice.Percent(50) ? v1::ADD_AT : v1::DELETE_AT;
   if (dice.Percent(70) && step.kind != v1::DELETE_AT) step.flags = v1::OPEN_MAY_CREATE;
+  if (dice.Percent(70) && step.kind == v1::DELETE_AT) step.kind = v1::DELETE_FREE_AT;
   if (dice.Percent(60)) step.size = dice.From(1, 20);
   if (dice.Percent(20)) step.lists = dice.From(1, 3);
   if (step.kind != v1::ADD_AT && dice.Percent(20)) {
@@ -179,6 +180,15 @@ void DrawAtPath(Dice& dice, Step& step) {
   }
   step.delta = dice.From(-8, 12);
   if (dice.Percent(50)) step.bounds = dice.From(1, 9);
+}
+
+void DrawTreeAcl(Dice& dice, Step& step) {
+  step.kind = v1::SET_TREE_ACL;
+  if (dice.Percent(60)) step.path = dice.Percent(50) ? 1 : 3;  // "/d" and "/" have the most nodes below them.
+  DrawAclNames(dice, step);
+  step.tree_flags = dice.From(0, 2) | (dice.Percent(30) ? v1::TREE_SKIP_DENIED : 0) | (dice.Percent(15) ? v1::TREE_CHECK : 0);
+  if (dice.Percent(30)) step.through = dice.From(1, 6);
+  if (dice.Percent(15)) step.generation = dice.From(1, 3);
 }
 
 // A command of a session, with a number.
@@ -191,6 +201,8 @@ void DrawCall(Dice& dice, Step& step) {
     DrawBatch(dice, step);
   } else if (dice.Percent(10)) {
     DrawAtPath(dice, step);
+  } else if (dice.Percent(10)) {
+    DrawTreeAcl(dice, step);
   } else if (dice.Percent(1)) {
     step.kind = v1::END_SESSION;
     step.abandoned = dice.Percent(50);

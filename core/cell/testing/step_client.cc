@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/api/command_kinds.h"
 #include "core/cell/testing/test_cell.h"
 #include "core/lock/acl.h"
 
@@ -41,7 +42,7 @@ MacKey SecretOf(const Step& step) { return {static_cast<uint64_t>(step.secret) %
 Step As(v1::CommandKind kind, Step step) {
   step.kind = kind;
   if (step.generation > 0) return step;
-  step.flags = step.size % 2 == 0 && kind != v1::DELETE_AT ? v1::OPEN_MAY_CREATE : 0;
+  step.flags = step.size % 2 == 0 && ActOf(kind) != v1::DELETE ? v1::OPEN_MAY_CREATE : 0;
   return step;
 }
 
@@ -109,8 +110,12 @@ v1::Command StepClient::OfSession(const Step& step) {
   if (step.kind == v1::END_SESSION) return End(session, seq, step.abandoned ? v1::END_ABANDONED : v1::END_CLOSED);
   if (step.kind == v1::OPEN) return Open(step);
   if (step.kind == v1::BATCH) return Batch(step);
-  const bool at_path = step.kind == v1::SET_CONTENTS_AT || step.kind == v1::ADD_AT || step.kind == v1::DELETE_AT;
-  if (at_path) return AtPath(step, PathOf(step), seq);
+  if (step.kind == v1::SET_TREE_ACL) {
+    const uint64_t cursor = step.through > 0 && !instances.empty() ? *FromLast(instances, step.through - 1) : 0;
+    return Comparing(TreeAclOf(session, seq, PathOf(step), AclNamesOf(step), static_cast<uint32_t>(step.tree_flags), cursor),
+                     step);
+  }
+  if (Has(step.kind, Trait::kAtPath)) return AtPath(step, PathOf(step), seq);
   const uint64_t handle = HandleOf(step);
   if (step.kind == v1::CLOSE || step.kind == v1::POISON) std::erase(open, handle);
   return OnHandle(step, handle);
@@ -160,7 +165,7 @@ v1::Command StepClient::Batch(const Step& step) const {
       Set(session, 0, handle(4), ContentsOf(step)),
       AtPath(As(v1::SET_CONTENTS_AT, step), PathOf(step), 0),
       AtPath(As(v1::ADD_AT, step), MadeBy(step, 2), 0),
-      AtPath(As(v1::DELETE_AT, step), MadeBy(step, 3), 0),
+      AtPath(As(step.delta % 2 == 0 ? v1::DELETE_AT : v1::DELETE_FREE_AT, step), MadeBy(step, 3), 0),
   };
   const std::vector<v1::Command> guards = {
       GuardOf(session, handle(0)),
@@ -188,6 +193,7 @@ v1::Command StepClient::Batch(const Step& step) const {
 v1::Command StepClient::AtPath(const Step& step, std::string_view path, uint64_t number) const {
   const auto flags = static_cast<uint32_t>(step.flags);
   if (step.kind == v1::DELETE_AT) return Comparing(DeleteAt(session, number, path), step);
+  if (step.kind == v1::DELETE_FREE_AT) return Comparing(DeleteFreeAt(session, number, path), step);
   if (step.kind == v1::SET_CONTENTS_AT) return Comparing(SetAt(session, number, path, ContentsOf(step), flags), step);
   const v1::Command add = AddAt(session, number, path, step.delta, flags);
   return step.bounds > 0 ? Bounded(add, -step.bounds, step.bounds) : add;

@@ -30,8 +30,10 @@ TEST(StepList, ShrinksToWhatMatters) {
     }
     return false;
   };
-  const rc::Shrinkable<std::vector<Step>> list = Steps()(rc::Random(uint64_t{2}), 2000);
-  ASSERT_TRUE(fails(list.value()));
+  const auto draw = [](uint64_t seed) { return Steps()(rc::Random(seed), 2000); };
+  uint64_t seed = 0;
+  while (!fails(draw(seed).value())) ASSERT_LT(++seed, 100u);
+  const rc::Shrinkable<std::vector<Step>> list = draw(seed);
   std::ostringstream text;
   showValue(Shrunk(list, fails), text);
   EXPECT_EQ(text.str(), "  client 0: OPEN /a events=EVENT_CHILDREN\n  client 2: RELEASE undoes=1\n");

@@ -151,6 +151,21 @@ v1::Command DeleteAt(uint64_t session, uint64_t seq, std::string_view path) {
   return command;
 }
 
+v1::Command DeleteFreeAt(uint64_t session, uint64_t seq, std::string_view path) {
+  v1::Command command = DeleteAt(session, seq, path);
+  command.set_kind(v1::DELETE_FREE_AT);
+  return command;
+}
+
+v1::Command TreeAclOf(uint64_t session, uint64_t seq, std::string_view top, const lock::AclNames& names, uint32_t flags,
+                      uint64_t cursor) {
+  v1::Command command = WithAcl(DeleteAt(session, seq, top), names);
+  command.set_kind(v1::SET_TREE_ACL);
+  command.set_tree_flags(flags);
+  command.set_cursor(cursor);
+  return command;
+}
+
 v1::Command ReadAt(v1::CommandKind kind, uint64_t session, std::string_view path) {
   v1::Command command = ReadOf(kind, session, 0);
   command.set_path(std::string(path));

@@ -36,6 +36,9 @@ v1::Command SetFeatures(uint64_t features);
 v1::Command SetAt(uint64_t session, uint64_t seq, std::string_view path, std::string_view contents, uint32_t flags = 0);
 v1::Command AddAt(uint64_t session, uint64_t seq, std::string_view path, int64_t delta, uint32_t flags = 0);
 v1::Command DeleteAt(uint64_t session, uint64_t seq, std::string_view path);
+v1::Command DeleteFreeAt(uint64_t session, uint64_t seq, std::string_view path);
+v1::Command TreeAclOf(uint64_t session, uint64_t seq, std::string_view top, const lock::AclNames& names, uint32_t flags = 0,
+                      uint64_t cursor = 0);
 v1::Command ReadAt(v1::CommandKind kind, uint64_t session, std::string_view path);
 v1::Command Watching(v1::Command open, uint32_t events);
 v1::Command Delayed(v1::Command open, Duration lock_delay);

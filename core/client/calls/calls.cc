@@ -168,7 +168,8 @@ v1::Code Calls::Judge(const Context& context, const v1::Command& asked, bool may
   if (!readable) return v1::BAD_NAME;
   const bool sequencer = asked.kind() == v1::SET_SEQUENCER || asked.kind() == v1::CHECK_SEQUENCER;
   if (sequencer && !ParseSequencer(asked.sequencer())) return v1::BAD_SEQUENCER;
-  const bool names_path = asked.kind() == v1::OPEN || asked.kind() == v1::GET_LOCKS || Has(asked.kind(), Trait::kAtPath);
+  const bool names_tree = asked.kind() == v1::GET_LOCKS || asked.kind() == v1::SET_TREE_ACL;
+  const bool names_path = asked.kind() == v1::OPEN || names_tree || Has(asked.kind(), Trait::kAtPath);
   if (names_path && !IsCellPath(asked.path())) return FaultOfPath(asked.path());
   if (const v1::Code code = JudgeBatch(asked); code != v1::OK) return code;
   if (asked.contents().size() > kContentBytesMax) return v1::TOO_LARGE;

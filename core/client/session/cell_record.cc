@@ -35,16 +35,9 @@ std::string WhyNever(const v1::CellRecord& record, const v1::CellRecord& met) {
     return absl::StrCat("it belongs to a restored copy that has run beside this process's cell", kRemedy);
   if (met.incarnation() == 0 || IsLater(met, record)) return "";
   const bool other_id = met.id() != 0 && record.id() != 0 && met.id() != record.id();
-  if (!other_id && !IsLater(record, met)) return "";
+  const bool other_site = met.has_site() && record.has_site() && met.site() != record.site();
+  if (!other_id && !other_site && !IsLater(record, met)) return "";
   return absl::StrCat("it belongs to another cell of the same name, not to the one that this process has used", kRemedy);
-}
-
-// A cell that has moved cannot be told from a copy, except that its former site serves no more.
-std::string WhyOtherSite(v1::CellRecord& record, const v1::CellRecord& met, Time now, Duration search) {
-  if (!record.has_site() || !met.has_site() || met.site() == record.site()) return "";
-  if (!record.has_moved_at_ns() && search > 0) record.set_moved_at_ns(now + search);
-  if (record.has_moved_at_ns() && now >= record.moved_at_ns()) return "";
-  return "it belongs to a copy of this process's cell, or that has just moved; wait, or correct the endpoints";
 }
 
 }  // namespace
@@ -55,7 +48,7 @@ v1::CellRecord CellOf(const v1::Hello& hello) {
   cell.set_id(hello.cell_id());
   cell.set_incarnation(hello.incarnation());
   cell.set_origin(hello.origin());
-  if (hello.incarnation() != 0 && !hello.site_is_new()) cell.set_site(hello.site());
+  if (hello.incarnation() != 0) cell.set_site(hello.site());
   return cell;
 }
 
@@ -69,8 +62,7 @@ v1::CellRecord CellOf(const v1::Hello& hello, uint64_t id, Epoch epoch) {
 
 std::string WhyForeign(v1::CellRecord& record, const v1::CellRecord& met, Time now, Duration search) {
   std::string why = WhyNever(record, met);
-  if (!why.empty() || record.incarnation() == 0) return why;
-  if (!IsLater(met, record)) return WhyOtherSite(record, met, now, search);
+  if (!why.empty() || record.incarnation() == 0 || !IsLater(met, record)) return why;
   if (AddCellKey(KeyOfCell(met), *record.mutable_met())) record.set_gone_at_ns(std::max(record.gone_at_ns(), now + search));
   if (now >= record.gone_at_ns()) return "";
   return "it belongs to a restored copy, which is used only when this process's cell has been away for a lease and the grace "
@@ -88,8 +80,6 @@ bool Adopt(const v1::CellRecord& met, v1::CellRecord& record) {
     record.set_incarnation(met.incarnation());
   }
   if (!met.members().empty()) *record.mutable_members() = met.members();
-  if (met.gone_at_ns() > record.gone_at_ns()) record.clear_moved_at_ns();  // The cell has served since.
-  if (met.has_moved_at_ns()) record.set_moved_at_ns(met.moved_at_ns());
   record.set_gone_at_ns(std::max(record.gone_at_ns(), met.gone_at_ns()));
   for (const uint64_t key : met.met()) AddCellKey(key, *record.mutable_met());
   for (const uint64_t key : met.drills()) AddCellKey(key, *record.mutable_drills());
@@ -100,7 +90,6 @@ void NoteService(Time gone_at, v1::CellRecord& record) {
   record.set_gone_at_ns(std::max(record.gone_at_ns(), gone_at));
   for (const uint64_t key : record.met()) AddCellKey(key, *record.mutable_drills());
   record.clear_met();
-  record.clear_moved_at_ns();
 }
 
 }  // namespace bramah::client

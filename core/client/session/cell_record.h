@@ -20,8 +20,7 @@ v1::CellRecord CellOf(const v1::Hello& hello, uint64_t id, Epoch epoch);
 // Returns why a process with `record` must not use the cell `met`, as cause and remedy. Empty if `met` is the recorded cell, or
 // says too little to tell: check again when its master has responded. A later incarnation may be used only if it never ran
 // beside the recorded cell, and that is gone at `now`. `record` notes the first meeting, after which the cell is not gone for
-// `search`: a process that was idle or paused has yet to look for it. Another site of the same cell may be used only if the
-// recorded one has not served the process for `search` since their first meeting [D-82].
+// `search`: a process that was idle or paused has yet to look for it.
 std::string WhyForeign(v1::CellRecord& record, const v1::CellRecord& met, Time now, Duration search);
 
 // Updates `record` with what `met` says, unless that is foreign even if the recorded cell is gone. Returns whether it is not.

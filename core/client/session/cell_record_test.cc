@@ -22,19 +22,10 @@ TEST(CellRecordTest, OrdersTwoRestoresOfOneBackupByTheirOrigins) {
   EXPECT_EQ(record.id(), 9U);
 }
 
-TEST(CellRecordTest, GoesOverToAnotherSiteOnlyWhenItsOwnServesNoMoreAlsoAcrossSessions) {
+TEST(CellRecordTest, AnotherSiteOfItsCellStaysForeign) {
   const v1::CellRecord copy = CellNamed("prod", 7, 1, /*origin=*/0, /*site=*/5);
-  v1::CellRecord shared = CellNamed("prod", 7, 1);
-  v1::CellRecord record = shared;
-  EXPECT_NE(WhyForeign(record, copy, 0, 10 * kSecond), "");
-  ASSERT_TRUE(Adopt(record, shared));
-  NoteService(57 * kSecond, record);
-  ASSERT_TRUE(Adopt(record, shared));
-  record = shared;
-  EXPECT_NE(WhyForeign(record, copy, 10 * kSecond, 10 * kSecond), "");
-  ASSERT_TRUE(Adopt(record, shared));
-  EXPECT_NE(WhyForeign(shared, copy, 19 * kSecond, 10 * kSecond), "");
-  EXPECT_EQ(WhyForeign(shared, copy, 20 * kSecond, 10 * kSecond), "");
+  v1::CellRecord record = CellNamed("prod", 7, 1);
+  for (const Time now : {Time{0}, 900 * kSecond}) EXPECT_NE(WhyForeign(record, copy, now, 10 * kSecond), "");
 }
 
 TEST(CellRecordTest, AdmitsOnlyTheRecordedCellAndLaterIncarnations) {

@@ -162,7 +162,6 @@ bool Connection::IsForeign(const CellIdentity& peer) const {
 void Connection::PinCell() {
   if (!pinned_) cell_ = peer_cell_.id != 0 ? peer_cell_ : survey_.cell();
   if (cell_.name.empty() || cell_.id == 0) cell_ = peer_cell_;
-  cell_.site.reset();  // A session follows its cell when that moves. The record decides when.
   pinned_ = true;
 }
 

@@ -42,6 +42,7 @@ void Session::StartOver(Time at) {
   processed_ = 0;
   closing_reason_ = v1::END_UNKNOWN;
   members_version_ = kNoMembers;
+  seen_ = Seen();
   ++creations_;
   nonce_high_ = HalfNonce(1);
   nonce_low_ = HalfNonce(2);
@@ -133,6 +134,10 @@ Verdict Session::OnKeepAliveReply(Time now, const v1::KeepAliveReply& reply) {
   }
   if (reply.session() != id_.value() || ask_.nonce == 0 || reply.nonce() != ask_.nonce) return Verdict::kIgnored;
   const Epoch epoch(reply.epoch());
+  if (epoch >= epoch_ && ShowsRollBack(reply)) {
+    closing_reason_ = v1::END_ROLLED_BACK;
+    return Over(now);
+  }
   if (reply.code() == v1::WRONG_EPOCH) {
     if (Adopt(epoch)) return Verdict::kNewEpoch;
     return epoch < epoch_ ? Verdict::kNotMaster : Verdict::kMalformed;  // an earlier master, still talking
@@ -151,12 +156,30 @@ Verdict Session::OnKeepAliveReply(Time now, const v1::KeepAliveReply& reply) {
       next_ask_at_ = now + config_->keepalive_retry;
       return Verdict::kClosing;
     case v1::SESSION_EXPIRED:
-      if (state_ != SessionState::kOpening) return Verdict::kOver;
-      StartOver(now + config_->keepalive_retry);  // nobody was told of this session yet
-      return Verdict::kIgnored;
+      return Over(now);
     default:
       return Verdict::kMalformed;
   }
+}
+
+Verdict Session::Over(Time now) {
+  if (state_ != SessionState::kOpening) return Verdict::kOver;
+  StartOver(now + config_->keepalive_retry);  // nobody was told of this session yet
+  return Verdict::kIgnored;
+}
+
+void Session::Saw(Epoch epoch, uint64_t index) {
+  if (epoch > seen_.epoch) seen_ = {.index = seen_.index, .epoch = epoch, .index_earlier = seen_.index};
+  if (epoch < seen_.epoch) seen_.index_earlier = std::max(seen_.index_earlier, index);
+  seen_.index = std::max(seen_.index, index);
+}
+
+// An epoch begins after every entry that an earlier master has applied, and a master's state never goes back. Replicas on older
+// copies of their directories break the first rule, or the second if they have used an epoch twice.
+bool Session::ShowsRollBack(const v1::KeepAliveReply& reply) const {
+  const uint64_t earlier = Epoch(reply.epoch()) > seen_.epoch ? seen_.index : seen_.index_earlier;
+  const bool began_too_early = reply.epoch_index() != 0 && reply.epoch_index() <= earlier;
+  return began_too_early || (reply.applied_index() != 0 && reply.applied_index() < ask_.seen);
 }
 
 Verdict Session::OnGrantedKeepAlive(Time now, const v1::KeepAliveReply& reply) {
@@ -165,6 +188,7 @@ Verdict Session::OnGrantedKeepAlive(Time now, const v1::KeepAliveReply& reply) {
     epoch_ = Epoch(reply.epoch());
     processed_ = 0;
   }
+  Saw(epoch_, reply.applied_index());
   // A proxy's list has no version, so the next master sends its own.
   if (reply.members_version() != 0 || reply.has_located()) members_version_ = std::max(reply.members_version(), kNoMembers);
   return Grant(now, reply.hold_ns(), reply.lease_ns(), reply.rho_ppm());
@@ -202,7 +226,7 @@ bool Session::TakeItem(uint64_t number) {
 bool Session::Transmit(Time now, ConnId conn, Effects& out) {
   if (!conn || now < TransmitAt(conn)) return false;
   const bool repeated = ask_.nonce != 0;
-  if (!repeated) ask_ = Ask{++nonces_, now, now, now, conn};
+  if (!repeated) ask_ = Ask{++nonces_, now, now, now, conn, holds_, seen_.index};
   if (ask_.conn != conn) ask_.on_stream_since = now;
   if (queued_.conn != conn || holds_) queued_ = Queued();
   ask_.conn = conn;

@@ -95,6 +95,8 @@ class Session {
   bool Adopt(Epoch epoch);
   Verdict OnCreateReply(Time now, const v1::CreateSessionReply& reply);
   Verdict OnKeepAliveReply(Time now, const v1::KeepAliveReply& reply);
+  // A master of `epoch` has shown the session its state after the entry `index`.
+  void Saw(Epoch epoch, uint64_t index);
   // Whether the item with this number is the next one to process; it then counts as processed, to be acknowledged by the next
   // KeepAlive.
   bool TakeItem(uint64_t number);
@@ -117,6 +119,14 @@ class Session {
     Time on_stream_since = 0;
     ConnId conn;             // stream of the latest copy
     bool holds = false;      // as that copy said
+    uint64_t seen = 0;       // Seen::index before the first copy
+  };
+
+  // The latest entries that masters have shown the session [D-134].
+  struct Seen {
+    uint64_t index = 0;
+    Epoch epoch;                 // the latest in which it was shown anything
+    uint64_t index_earlier = 0;  // by the masters before that epoch
   };
 
   // The proxy at the other end of `conn` has queued the KeepAlive, and is not asked again before `until` [D-122].
@@ -127,6 +137,9 @@ class Session {
 
   Verdict Grant(Time now, Duration hold, Duration lease, int64_t rho_ppm);
   Verdict OnGrantedKeepAlive(Time now, const v1::KeepAliveReply& reply);
+  bool ShowsRollBack(const v1::KeepAliveReply& reply) const;
+  // The cell has the session no more, or not as the client knows it.
+  Verdict Over(Time now);
   void StartOver(Time at);
   Time ShortAt() const;
   // When so many early renewals have become due since the latest grant.
@@ -150,6 +163,7 @@ class Session {
   Duration chosen_lease_ = 0;
   Ask ask_;
   Queued queued_;
+  Seen seen_;
   uint64_t nonces_ = 0;        // rises for ever
   Time next_ask_at_ = INT64_MIN;
   uint64_t fruitless_ = 0;     // So many grants in a row have brought neither a longer lease nor an item.

@@ -17,7 +17,8 @@ constexpr int kPatiencePart = 8;
 
 bool IsServer(const ConnUp& up) {
   const v1::Hello* const peer = up.peer;
-  return peer != nullptr && peer->version() == kProtocolVersion && peer->role() == v1::Hello::SERVER && MaySay(up.proven, *peer);
+  if (peer == nullptr || peer->replaced()) return false;
+  return peer->version() == kProtocolVersion && peer->role() == v1::Hello::SERVER && MaySay(up.proven, *peer);
 }
 
 CellIdentity IdentityOf(const v1::Hello& hello) {

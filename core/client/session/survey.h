@@ -25,7 +25,7 @@ inline constexpr uint32_t kProtocolVersion = 1;
 // As the name of a cell: whatever cell it is.
 inline constexpr char kAnyCell[] = "local";
 
-// Whether it is what a server of this protocol says.
+// Whether it is what a server of this protocol says, and not one that stands aside for a restore of its cell [D-135].
 bool IsServer(const ConnUp& up);
 
 // Who a cell is: its name, its id, 0 if that is not known, and its site, which tells it from its copies [D-82].

@@ -56,7 +56,8 @@ std::optional<v1::Farewell> Inbound::Admit(Time now, ConnId conn, const v1::Hell
                              .disk_high = theirs.disk_high(),
                              .disk_low = theirs.disk_low(),
                              .boot = theirs.boot(),
-                             .site = theirs.site()};
+                             .site = theirs.site(),
+                             .origin = theirs.origin()};
   return std::nullopt;
 }
 

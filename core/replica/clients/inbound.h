@@ -40,6 +40,7 @@ struct Accepted {
   uint64_t disk_low = 0;
   uint64_t boot = 0;
   uint64_t site = 0;
+  uint64_t origin = 0;
   bool exports = false;  // CLIENT: its backup was logged
 };
 

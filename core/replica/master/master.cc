@@ -123,6 +123,7 @@ void Master::Recover(Epoch epoch) {
 void Master::TakeOver(MasterContext& m) {
   BRAMAH_CHECK(phase_ == Phase::kRecovering && m.raft.role() == raft::Role::kLeader);
   taken_over_ = true;
+  epoch_index_ = m.applied;
   awake_at_ = m.ctx.now;
   const Duration least = m.raft.configuration().lease_ns();
   leases_.Configure(least, config_->keepalive_margin, config_->session_items_max);
@@ -191,7 +192,10 @@ void Master::AdmitFeatures(MasterContext& m) {
   const uint64_t later = HasBaseline(m.cell.features()) || m.cell.session_count() == 0 ? m.known_to_all : 0;
   const uint64_t more = (later | kBaseline) & ~m.cell.features() & ~features_asked_;
   if (more == 0) return;
-  SOMETIMES(m.ctx.out.probes(), kFeaturesRequired, (more & ~m.known_to_all) != 0);
+  const auto is_unheard = [&](const v1::Member& member) {
+    return ReplicaId(member.id()) != config_->self && m.peers.FeaturesOf(ReplicaId(member.id())) == 0;
+  };
+  SOMETIMES(m.ctx.out.probes(), kFeaturesRequired, std::ranges::any_of(m.raft.configuration().members(), is_unheard));
   features_asked_ |= more;
   v1::Command command;
   command.set_kind(v1::SET_FEATURES);
@@ -283,6 +287,7 @@ void Master::RefuseKeepAlive(MasterContext& m, ConnId conn, const v1::KeepAlive&
   reply.set_code(code);
   reply.set_epoch(epoch_.value());
   if (code == v1::NOT_MASTER) Locate(m, *reply.mutable_located());
+  if (code == v1::WRONG_EPOCH) reply.set_epoch_index(epoch_index_.value());
   reply.set_reason(reason);
 }
 
@@ -359,6 +364,7 @@ void Master::AnswerKeepAlive(MasterContext& m, SessionId session, Time proven_at
   reply.set_lease_ns(std::max<Duration>(0, told - m.ctx.now));
   reply.set_rho_ppm(m.raft.configuration().rho_ppm());
   reply.set_applied_index(m.applied.value());
+  reply.set_epoch_index(epoch_index_.value());
   if (!IsChannel(lease->conn) && lease->chosen == 0) reply.set_ping_period_ns(length_.PingPeriod());
   SOMETIMES(m.ctx.out.probes(), kPingsSlowed, reply.ping_period_ns() > 0);
   AddItems(m.cell, session, lease->items, reply);
@@ -496,6 +502,9 @@ void Master::OnApplied(MasterContext& m, LogIndex index, const v1::Command& comm
   reply.mutable_outcome()->MergeFrom(applied.outcome);
   if (const Position granted(applied.outcome.lock_generation()); granted) {
     reply.mutable_outcome()->set_sequencer(m.cell.SequencerOf(pending.session, HandleId(command.handle()), granted));
+  }
+  if (const v1::Code code = applied.outcome.code(); code == v1::OTHER_ACL_BELOW || code == v1::DENIED_BELOW) {
+    reply.mutable_outcome()->set_path(std::string(m.cell.PathKnownTo(pending.session, Position(applied.outcome.instance()))));
   }
   if (Lease* lease = leases_.Find(pending.session)) lease->items.AnsweredOtherwise();
   if (!applied.duplicate) LetKeep(m, pending.conn, command, reply);  // a repeated answer says what was, not what is

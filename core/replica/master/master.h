@@ -255,6 +255,7 @@ class Master {
   const ServerConfig* config_;
   Phase phase_ = Phase::kNone;
   Epoch epoch_;
+  LogIndex epoch_index_;  // of its NewEpoch, once it has taken over
   Time armed_at_ = kNever;  // for when the session timer is set
   bool taken_over_ = false;
   Time awake_at_ = 0;  // the last input

@@ -36,7 +36,7 @@ v1::Code JudgeSuccessor(const raft::Raft& raft, ReplicaId successor) {
 void Master::AnswerOperator(MasterContext& m, const v1::Command& question, v1::Outcome& outcome) {
   const session::Session* const asker = m.cell.FindSession(SessionId(question.session()));
   if (asker == nullptr) return outcome.set_code(v1::SESSION_EXPIRED);
-  if (question.kind() == v1::GET_MEMBERS) return DescribeMembers(m.raft, m.site, m.ctx.now, outcome);
+  if (question.kind() == v1::GET_MEMBERS) return DescribeMembers(m.raft, m.ctx.now, outcome);
   const std::string& principal = asker->principal();
   const bool operates = IsOperator(*config_, m.cell, principal);
   if (!operates && NeedsOperator(m.cell, principal, question)) {

@@ -1,6 +1,7 @@
 #include "core/replica/peers/greeting.h"
 
 #include "core/api/features.h"
+#include "core/api/lineage.h"
 #include "core/api/path.h"
 #include "core/base/check.h"
 #include "core/base/mac.h"
@@ -47,8 +48,7 @@ Refusal OtherCell() {
 }
 
 Refusal OtherSite() {
-  return {v1::OTHER_SITE,
-          "this replica belongs to a copy of that one's cell, or only one of them has moved; compare their --members"};
+  return {v1::OTHER_SITE, "this replica belongs to a copy of that one's cell; correct the endpoint"};
 }
 
 Refusal WasRemoved() {
@@ -92,6 +92,11 @@ Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, con
   const bool other_restore = ours.incarnation() != theirs.incarnation() || ours.origin() != theirs.origin();
   if (AreDifferent(ours.cell_id(), theirs.cell_id()) || (HaveLogs(ours, theirs) && other_restore)) return OtherCell();
   return client ? Refusal() : JudgeMember(ours, configuration, theirs, dialled, required);
+}
+
+bool HasReplaced(const v1::Hello& theirs, const v1::Hello& ours) {
+  const auto lineage = [](const v1::Hello& hello) { return Lineage{hello.cell_id(), hello.origin(), hello.replaces()}; };
+  return theirs.cell() == ours.cell() && bramah::HasReplaced(lineage(theirs), lineage(ours));
 }
 
 void SendFarewell(ConnId conn, const Refusal& refusal, Effects& out, const v1::Evidence& evidence) {

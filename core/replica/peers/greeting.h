@@ -30,6 +30,8 @@ Refusal Judge(const v1::Hello& ours, const v1::Configuration& configuration, con
 Refusal JudgeFit(const v1::Member& member, uint64_t required, const v1::Hello& theirs);
 // Of two ids of cells; 0 is none yet, and may turn out to be either.
 constexpr bool AreDifferent(uint64_t ours, uint64_t theirs) { return ours != 0 && theirs != 0 && ours != theirs; }
+// Whether their cell is a later restore of ours under the same name, and has had a master [D-135].
+bool HasReplaced(const v1::Hello& theirs, const v1::Hello& ours);
 Refusal OtherCell();
 Refusal OtherSite();
 Refusal WasRemoved();

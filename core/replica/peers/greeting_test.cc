@@ -60,7 +60,10 @@ TEST(CellIdIn, ALeaderThatBroughtNoSecretIsPassedOver) {
 
 TEST(KnownToAll, IsWhatEveryOtherMemberSaidLast) {
   v1::Configuration three;
-  for (uint32_t id = 1; id <= 3; ++id) three.add_members()->set_id(id);
+  for (uint32_t id = 1; id <= 3; ++id) {
+    three.add_members()->set_id(id);
+    three.mutable_members()->rbegin()->set_disk_low(id);
+  }
   v1::Hello hello;
   hello.set_features(v1::FEATURE_FAREWELL | v1::FEATURE_UNTOLD);
   Peers peers;
@@ -72,7 +75,9 @@ TEST(KnownToAll, IsWhatEveryOtherMemberSaidLast) {
   peers.Greeted(ReplicaId(2), hello);  // an earlier release was started there
   EXPECT_EQ(peers.KnownToAll(three, 1, ReplicaId(1)), v1::FEATURE_FAREWELL | 0u);
   three.add_members()->set_id(4);
-  EXPECT_EQ(peers.KnownToAll(three, 2, ReplicaId(1)), 0u);
+  EXPECT_EQ(peers.KnownToAll(three, 2, ReplicaId(1)), v1::FEATURE_FAREWELL | 0u) << "the fourth has never taken part";
+  three.mutable_members(3)->set_disk_low(4);
+  EXPECT_EQ(peers.KnownToAll(three, 3, ReplicaId(1)), 0u);
 }
 
 TEST(KnownToAll, WhoIsAloneWaitsForNobody) {

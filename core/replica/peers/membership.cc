@@ -116,13 +116,9 @@ void DescribeMembers(const raft::Raft& raft, Time now, google::protobuf::Repeate
   DescribeEach(raft, now, raft.configuration(), members);
 }
 
-void DescribeMembers(const raft::Raft& raft, const Site& site, Time now, v1::Outcome& outcome) {
-  *outcome.mutable_configuration() = site.Translate(raft.committed_configuration());
+void DescribeMembers(const raft::Raft& raft, Time now, v1::Outcome& outcome) {
+  *outcome.mutable_configuration() = raft.committed_configuration();
   outcome.set_applied_index(raft.commit().value());
-  // The endpoints of a new site count only when their entry is committed.
-  if (raft.committed_configuration().site() != site.id()) {
-    for (v1::Member& member : *outcome.mutable_configuration()->mutable_members()) member.clear_endpoint();
-  }
   DescribeEach(raft, now, outcome.configuration(), *outcome.mutable_members());
 }
 

@@ -14,25 +14,30 @@ void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t vers
   dialled_ = version;
   complete_ = true;
   Time next = kNever;
-  for (const v1::Member& member : configuration.members()) {
-    const bool is_self = member.id() == hello.member();
-    if (ConnOf(ReplicaId(member.id()))) continue;
-    std::string endpoint = is_self ? site.ToQuery(configuration) : site.EndpointOf(configuration, member);
-    if (endpoint.empty()) continue;
-    Peer& peer = peers_[ReplicaId(member.id())];
-    if (peer.dial_at > now && !(is_self && endpoint != queried_)) {
+  // Returns null if the member is being dialled, or its pause is not over.
+  const auto take_turn = [&](ReplicaId id, bool at_once) -> Peer* {
+    Peer& peer = peers_[id];
+    if (peer.conn) return nullptr;
+    if (peer.dial_at > now && !at_once) {
       next = std::min(next, peer.dial_at);
       complete_ = false;
-      continue;
+      return nullptr;
     }
     peer.conn = ConnId(next_conn_);
     next_conn_ += 2;
-    if (is_self) {
-      Query(now, peer, std::move(endpoint), hello, retry, out);
-      continue;
-    }
-    peer.dial_at = now + retry;
-    v1::Hello& said = out.Connect(peer.conn, endpoint);
+    return &peer;
+  };
+  if (!site.sought().empty()) {
+    Peer* const own = take_turn(ReplicaId(hello.member()), /*at_once=*/site.sought() != queried_);
+    if (own != nullptr) Query(now, *own, site, hello, retry, out);
+  }
+  for (const v1::Member& member : configuration.members()) {
+    if (member.id() == hello.member() || ConnOf(ReplicaId(member.id()))) continue;
+    const std::string endpoint = site.EndpointOf(configuration, member);
+    Peer* const peer = endpoint.empty() ? nullptr : take_turn(ReplicaId(member.id()), /*at_once=*/false);
+    if (peer == nullptr) continue;
+    peer->dial_at = now + retry;
+    v1::Hello& said = out.Connect(peer->conn, endpoint);
     said = hello;
     said.set_dialled(member.id());
   }
@@ -41,10 +46,10 @@ void Peers::Dial(Time now, const v1::Configuration& configuration, uint64_t vers
 }
 
 // The greeting names no member, so an original that answers there takes this replica for a client.
-void Peers::Query(Time now, Peer& own, std::string endpoint, const v1::Hello& hello, Duration retry, Effects& out) {
-  constexpr Duration kQueryPauseMax = 30 * kSecond;
-  query_pause_ = endpoint == queried_ ? std::min(2 * query_pause_, kQueryPauseMax) : retry;
-  queried_ = std::move(endpoint);
+void Peers::Query(Time now, Peer& own, const Site& site, const v1::Hello& hello, Duration retry, Effects& out) {
+  const Duration longest_pause = site.placed() ? 30 * kSecond : kSecond;
+  query_pause_ = site.sought() == queried_ ? std::min(2 * query_pause_, longest_pause) : retry;
+  queried_ = site.sought();
   own.dial_at = now + query_pause_;
   v1::Hello& said = out.Connect(own.conn, queried_);
   said.set_version(hello.version());
@@ -190,8 +195,9 @@ uint64_t Peers::KnownToAll(const v1::Configuration& configuration, uint64_t vers
   known_to_all_ = ~uint64_t{0};
   for (const v1::Member& member : configuration.members()) {
     const ReplicaId id(member.id());
-    // A learner that was never heard holds nothing back: it is rejected later if it lacks a feature of the cell.
-    if (id != self && (member.seat() != v1::SEAT_LEARNER || FeaturesOf(id) != 0)) known_to_all_ &= FeaturesOf(id);
+    // A learner or a late founder that was never heard holds nothing back: it is rejected later if it lacks a feature.
+    const bool takes_part = member.seat() != v1::SEAT_LEARNER && (member.disk_high() != 0 || member.disk_low() != 0);
+    if (id != self && (takes_part || FeaturesOf(id) != 0)) known_to_all_ &= FeaturesOf(id);
   }
   return known_to_all_;
 }

@@ -23,7 +23,7 @@ class Peers {
   // growing intervals [D-82].
   void Dial(Time now, const v1::Configuration& configuration, uint64_t version, const Site& site, const v1::Hello& hello,
             Duration retry, Effects& out);
-  // The site has other endpoints than at the last Dial.
+  // The site allows other dials than at the last Dial.
   void Redial() { complete_ = false; }
   // Where the latest query of this replica for itself went.
   const std::string& queried() const { return queried_; }
@@ -104,7 +104,7 @@ class Peers {
   };
 
   static v1::StateDigest WithReminder(const Peer& peer, v1::StateDigest message);
-  void Query(Time now, Peer& own, std::string endpoint, const v1::Hello& hello, Duration retry, Effects& out);
+  void Query(Time now, Peer& own, const Site& site, const v1::Hello& hello, Duration retry, Effects& out);
 
   SmallMap<ReplicaId, Peer> peers_;  // This replica's own entry is for its queries, and is never up.
   std::string queried_;

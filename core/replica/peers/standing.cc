@@ -25,7 +25,6 @@ void Standing::Start(raft::Context& ctx, const raft::Raft& raft, const cell::Cel
   founding_.Start(ctx.now, ctx.storage.HasMark(Mark::kClaimed));
   hello_.set_role(v1::Hello::PEER);
   hello_.set_site(site.id());
-  hello_.set_site_is_new(site.id() != site.stored());
   hello_.set_features(config_->features);
   hello_.set_cell_id(cell.id() != 0 ? cell.id() : CellIdIn(raft.log()));
   if (hello_.cell_id() == 0 && !recovered.snapshot.has_value()) hello_.set_founders(FoundersHash(*config_));
@@ -39,6 +38,7 @@ void Standing::Announce(const raft::Raft& raft, Effects& out) {
   announced_in_ = raft.configuration_version();
   hello_.set_incarnation(raft.log().last() ? configuration.incarnation() : 0);
   hello_.set_origin(configuration.origin());
+  *hello_.mutable_replaces() = configuration.replaces();
   hello_.set_alone_upto(alone ? raft::LatestMember(configuration).value() : 0);
   hello_.set_unclaimed(IsUnclaimed(raft));
   v1::Hello& accept = out.Listen();
@@ -57,10 +57,14 @@ void Standing::SetMaster(const raft::Raft& raft, const Site& site, ReplicaId mas
 }
 
 void Standing::SetSite(const raft::Raft& raft, const Site& site, Effects& out) {
-  const bool is_new = site.id() != site.stored();
-  if (hello_.site() == site.id() && hello_.site_is_new() == is_new) return;
+  if (hello_.site() == site.id()) return;
   hello_.set_site(site.id());
-  hello_.set_site_is_new(is_new);
+  Announce(raft, out);
+}
+
+void Standing::StandAside(const raft::Raft& raft, Effects& out) {
+  out.probes().Reach(PROBE(kStoodAside));
+  hello_.set_replaced(true);
   Announce(raft, out);
 }
 
@@ -96,35 +100,32 @@ void Standing::Describe(LogIndex applied, v1::StatusReply& reply) const {
   }
 }
 
-v1::Standing Standing::StandingAt(const raft::Context& ctx, const raft::Raft& raft) const {
+v1::Standing Standing::StandingAt(const raft::Context& ctx, const raft::Raft& raft, const Site& site) const {
   const v1::Configuration& configuration = raft.configuration();
   if (ctx.storage.HasMark(Mark::kRemoved)) return v1::STANDING_REMOVED;
+  if (stands_aside()) return v1::STANDING_REPLACED;
+  if (site.displaced()) return v1::STANDING_DISPLACED;
   if (raft::FindMember(configuration, config_->self) != nullptr)
     return raft.log().last() ? v1::STANDING_MEMBER : founding_.standing(ctx.now);
   if (config_->self > raft::LatestMember(configuration)) return v1::STANDING_JOINING;
   return raft.configured_at() <= raft.commit() ? v1::STANDING_REMOVED : v1::STANDING_MEMBER;
 }
 
-void Standing::Follow(raft::Context& ctx, const raft::Raft& raft) {
+void Standing::Follow(raft::Context& ctx, const raft::Raft& raft, const Site& site) {
   if (announced_in_ != raft.configuration_version() || hello_.unclaimed() != IsUnclaimed(raft)) Announce(raft, ctx.out);
-  const v1::Standing now = StandingAt(ctx, raft);
+  const v1::Standing now = StandingAt(ctx, raft, site);
   if (std::exchange(standing_, now) == now) return;
   if (standing_ == v1::STANDING_CLAIMED) ctx.storage.SetMark(Mark::kClaimed);
   SOMETIMES(ctx.out.probes(), kFoundingPrevented, standing_ == v1::STANDING_CLAIMED || standing_ == v1::STANDING_OTHER_FOUNDERS);
+  SOMETIMES(ctx.out.probes(), kDisplaced, standing_ == v1::STANDING_DISPLACED);
   CoreEvent& event = ctx.out.Event(CoreEvent::kStandingChanged);
   event.reason = standing_;
   event.replica = standing_ == v1::STANDING_AWAITS_FOUNDERS ? founding_.FirstAwaited() : founding_.met(ctx.now);
 }
 
 // An id that the cell has used and removed is no contradiction: command lines outlive changes of members.
-void Standing::CompareMembers(const raft::Raft& raft, const Site& site, Effects& out) const {
-  if (!raft.log().last()) return;
-  if (site.id() != site.stored()) {
-    out.Event(CoreEvent::kMembersDiffer).text =
-        "--members changes all addresses, so this replica takes its cell for moved or copied, and works only with replicas that "
-        "have the same --members; to move this replica alone, give it the old --members and --listen";
-  }
-  if (site.id() != raft.configuration().site()) return;
+void Standing::CompareMembers(const raft::Raft& raft, Effects& out) const {
+  if (!raft.log().last() || hello_.site() != raft.configuration().site()) return;
   for (const v1::Member& given : config_->bootstrap.members()) {
     const ReplicaId id(given.id());
     const v1::Member* const recorded = raft::FindMember(raft.configuration(), id);
@@ -132,7 +133,7 @@ void Standing::CompareMembers(const raft::Raft& raft, const Site& site, Effects&
     std::string text;
     if (recorded != nullptr && recorded->endpoint() != given.endpoint()) {
       text = absl::StrCat("the cell records member ", given.id(), " at ", recorded->endpoint(), ", but --members says ",
-                          given.endpoint(), "; if it has moved, run 'bramah members move ", member, "', else correct --members");
+                          given.endpoint(), "; if it has moved, see 'bramah status', else correct --members");
     } else if (id > raft::LatestMember(raft.configuration())) {
       text = absl::StrCat("--members names replica ", given.id(),
                           ", which is not a member of this cell; start it with --join and run 'bramah members add ", member, "'");

@@ -32,7 +32,7 @@ class Standing {
   void Start(raft::Context& ctx, const raft::Raft& raft, const cell::Cell& cell, const storage::Recovered& recovered,
              const Site& site, uint64_t boot);
   // Warns if the members that the replica was started with contradict those of its log.
-  void CompareMembers(const raft::Raft& raft, const Site& site, Effects& out) const;
+  void CompareMembers(const raft::Raft& raft, Effects& out) const;
   // Announces the site from now on. Call it whenever that may have changed.
   void SetSite(const raft::Raft& raft, const Site& site, Effects& out);
   // Names `master`, which may be none, to clients from now on [D-131]. Call it once in each step.
@@ -41,7 +41,10 @@ class Standing {
   void JoinCell(const raft::Raft& raft, uint64_t cell_id, Effects& out);
   // Updates current() and hello() from the log and from the handshakes of others, and reports a change. Call it once in each
   // step.
-  void Follow(raft::Context& ctx, const raft::Raft& raft);
+  void Follow(raft::Context& ctx, const raft::Raft& raft, const Site& site);
+  // The replica has reached the cell that has replaced its own. Nothing is stored, because that may be only a drill [D-135].
+  void StandAside(const raft::Raft& raft, Effects& out);
+  bool stands_aside() const { return hello_.replaced(); }
 
   // Records the handshake of a replica whose cell has the same name. It matters only while the log is empty.
   void Hear(Time now, const raft::Raft& raft, const v1::Hello& theirs, ReplicaId dialled);
@@ -62,7 +65,7 @@ class Standing {
   uint64_t RequiredFeatures(const cell::Cell& cell) const;
 
  private:
-  v1::Standing StandingAt(const raft::Context& ctx, const raft::Raft& raft) const;
+  v1::Standing StandingAt(const raft::Context& ctx, const raft::Raft& raft, const Site& site) const;
   // Sets the handshake for connections that are accepted from now on.
   void Announce(const raft::Raft& raft, Effects& out);
   bool IsUnclaimed(const raft::Raft& raft) const { return !raft.log().last() && !founding_.claimed(); }

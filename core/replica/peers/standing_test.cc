@@ -23,7 +23,7 @@ class StandingTest : public testing::Test {
     theirs.set_member(2);
     theirs.set_cell_id(9);
     standing_.Hear(0, raft_, theirs, /*dialled=*/ReplicaId(2));
-    standing_.Follow(ctx_, raft_);
+    standing_.Follow(ctx_, raft_, Site(&config_));
   }
 
   ServerConfig config_;
@@ -71,7 +71,7 @@ TEST_F(StandingTest, IsRemovedOnlyByEvidenceAboutThisBoot) {
   EXPECT_FALSE(ctx_.storage.HasMark(Mark::kRemoved));
   evidence.set_boot(kBoot);
   EXPECT_EQ(standing_.OnEvidence(ctx_, raft_, evidence), Finding::kRemoved);
-  standing_.Follow(ctx_, raft_);
+  standing_.Follow(ctx_, raft_, Site(&config_));
   EXPECT_EQ(standing_.current(), v1::STANDING_REMOVED);
 }
 

@@ -56,3 +56,11 @@
 {{- end }}
 {{- toYaml (concat $kept $extra) }}
 {{- end }}
+
+{{- define "bramah.members" }}
+{{- $members := list }}
+{{- range $i, $endpoint := splitList "," (include "bramah.endpoints" .) }}
+{{- $members = append $members (printf "%d=%s" (add1 $i) $endpoint) }}
+{{- end }}
+{{- join "," $members }}
+{{- end }}

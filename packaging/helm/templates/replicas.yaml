@@ -1,12 +1,8 @@
 {{- define "bramah.serverOptions" }}
-{{- $members := list }}
-{{- range $i, $endpoint := splitList "," (include "bramah.endpoints" .) }}
-{{- $members = append $members (printf "%d=%s" (add1 $i) $endpoint) }}
-{{- end }}
 - server
 - {{ print "--cell=" (.Values.cell | default .Release.Name) | quote }}
 - --id=$(INDEX)
-- --members={{ join "," $members }}
+- --members={{ include "bramah.members" . }}
 - {{ print "--operators=" (join "," (compact .Values.operators)) | quote }}
 - --found-with=all
 - --rejoin

@@ -31,6 +31,8 @@ metadata: {{ include "bramah.metadata" $object }}
 data:
   # These are names, because the cell records a spare as it is listed, and a pod's address changes at each start.
   spares: {{ include "bramah.endpoints" . | replace "," "\n" | quote }}
+  # The value of --members, for a restore.
+  members: {{ include "bramah.members" . | quote }}
 ---
 apiVersion: apps/v1
 kind: Deployment

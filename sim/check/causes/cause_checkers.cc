@@ -116,10 +116,7 @@ void CauseCheckers::DeliveredToClient(Time at, uint32_t client, const Message& m
   if (const auto* const reply = message.As<v1::Reply>()) StaleChecker::CheckIndex(at, client, *reply, reporter_);
   // A replica's handshake has no cell id until the cell is founded, so a client may learn the id only with its session.
   uint64_t cell_id = 0;
-  if (const auto* const hello = message.As<v1::Hello>()) {
-    cell_id = hello->cell_id();
-    if (hello->incarnation() != 0 && !hello->site_is_new()) requests_.Of(client).sites.insert(hello->site());
-  }
+  if (const auto* const hello = message.As<v1::Hello>()) cell_id = hello->cell_id();
   if (const auto* const created = message.As<v1::CreateSessionReply>()) cell_id = created->cell_id();
   if (cell_id != 0) requests_.Of(client).cells.insert(cell_id);
 }

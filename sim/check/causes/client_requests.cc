@@ -24,7 +24,8 @@ bool GoesThrough(const v1::Command& command, uint64_t handle) {
 
 // Returns whether the command deletes the node at its path, or may create a node there that is removed with its session.
 bool MayRemoveByPath(const v1::Command& command) {
-  return command.kind() == v1::DELETE_AT || (command.open_flags() & v1::OPEN_SESSION_OWNED) != 0;
+  const bool deletes = Is(command.kind(), Fact::kRemovesNode) && Is(command.kind(), Fact::kAtPath);
+  return deletes || (command.open_flags() & v1::OPEN_SESSION_OWNED) != 0;
 }
 
 // Returns the path of the open handle that the command closes, or an empty string.
@@ -93,11 +94,13 @@ void ClientRequests::Called(uint32_t client, Time local, const Call& call) {
   open.local = local;
   open.waits = call.wait;
   open.closes = closed_path;
+  open.session = record.session;
   v1::Command& command = open.command;
   Resolve(record, command, open.causes);
   for (auto* parts : {command.mutable_guards(), command.mutable_parts(), command.mutable_otherwise()}) {
     for (v1::Command& part : *parts) Resolve(record, part, open.causes);
   }
+  for (const RemovalKey& key : RemovalsOf(open)) ++removed_paths_[key].unsettled;
 
   const bool has_session = record.state != client::SessionState::kNone && record.state != client::SessionState::kExpired;
   open.causes.AddIf(command.kind() == v1::OPEN_SESSION && has_session, v1::BUSY);
@@ -128,22 +131,29 @@ void ClientRequests::Resolve(const ClientRecord& record, v1::Command& command, C
     causes.Add(v1::BAD_HANDLE);
     causes.Add(v1::SESSION_EXPIRED);
   }
-  if (MayRemoveByPath(command)) ++removed_paths_[command.path()].unsettled;
 }
 
-void ClientRequests::SettleRemoval(const v1::Command& command) {
-  if (!MayRemoveByPath(command)) return;
-  RemovalsByPath& removals = removed_paths_[command.path()];
-  --removals.unsettled;
-  removals.upto = applied_;
+// A batch with a sequencer may end the hold that this names.
+std::vector<ClientRequests::RemovalKey> ClientRequests::RemovalsOf(const OpenCall& call) {
+  const v1::Command& command = call.command;
+  const bool is_fenced = std::ranges::any_of(command.guards(), [](const auto& guard) { return !guard.sequencer().empty(); });
+  std::vector<RemovalKey> keys;
+  const auto add = [&](const v1::Command& change) {
+    const bool spares_others = change.kind() == v1::DELETE_FREE_AT && !is_fenced;
+    if (MayRemoveByPath(change)) keys.emplace_back(change.path(), spares_others ? call.session : SessionId());
+  };
+  add(command);
+  std::ranges::for_each(command.parts(), add);
+  std::ranges::for_each(command.otherwise(), add);
+  return keys;
 }
 
-bool ClientRequests::IsRemovalAsked(Position instance, const std::string& path) const {
-  if (const auto found = removed_paths_.find(path); found != removed_paths_.end()) {
-    const RemovalsByPath& removals = found->second;
-    if (removals.unsettled > 0 || instance <= removals.upto) return true;
-  }
-  return removed_nodes_.contains(instance);
+bool ClientRequests::IsRemovalAsked(Position instance, const std::string& path, SessionId holder) const {
+  const auto is_asked = [&](SessionId only) {
+    const auto found = removed_paths_.find({path, only});
+    return found != removed_paths_.end() && (found->second.unsettled > 0 || instance <= found->second.upto);
+  };
+  return is_asked(SessionId()) || is_asked(holder) || removed_nodes_.contains(instance);
 }
 
 void ClientRequests::AskEnd(uint32_t client) {
@@ -177,9 +187,11 @@ void ClientRequests::Answered(uint32_t client, CallId call, const v1::Outcome& o
   // The library gives these responses without waiting for the master, which may still apply the command.
   const bool may_still_take_effect = code == v1::CANCELLED || code == v1::POISONED || code == v1::SESSION_EXPIRED;
   if (!may_still_take_effect) {
-    SettleRemoval(command);
-    for (const v1::Command& part : command.parts()) SettleRemoval(part);
-    for (const v1::Command& part : command.otherwise()) SettleRemoval(part);
+    for (const RemovalKey& key : RemovalsOf(answered)) {
+      RemovalsByPath& removals = removed_paths_[key];
+      --removals.unsettled;
+      removals.upto = applied_;
+    }
   }
   const bool uses_session = !command.stale() && command.kind() != v1::OPEN_SESSION && !Is(command.kind(), Fact::kEndsHandle);
   if (code == v1::OK && uses_session) record.used_at = std::max(record.used_at, answered.local);

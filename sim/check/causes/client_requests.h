@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -31,6 +32,7 @@ struct OpenCall {
   Time local = 0;      // When the call was made, by the client's clock.
   bool waits = true;   // Whether the call waits through a jeopardy instead of failing.
   std::string closes;  // For a Close of an open handle, the handle's path. Otherwise empty.
+  SessionId session;   // The client's session when the call was made, if it had one.
   CodeSet causes;      // The refusals that have had a cause at some instant of the call.
 };
 
@@ -57,7 +59,6 @@ struct ClientRecord {
   std::map<CallId, OpenCall> calls;         // The calls that have not been answered.
   std::map<uint64_t, OwnedHandle> handles;  // The open handles, by the application's id.
   std::set<uint64_t> cells;                 // The ids of the cells that have named themselves to the process.
-  std::set<uint64_t> sites;                 // The same for their sites, which tell a cell from its copies.
 };
 
 // Clients are numbered from 1, as in "c1".
@@ -87,8 +88,9 @@ class ClientRequests {
   void AskEnd(uint32_t client);
   // Records that the operator has taken away the rights that the session was opened with. A master may then end the session.
   void Demote(SessionId session) { ends_.insert(session); }
-  // Returns whether anybody has asked to remove this instance of the node at `path`, or has tied it to a session.
-  bool IsRemovalAsked(Position instance, const std::string& path) const;
+  // Returns whether anybody has asked to remove this instance of the node at `path`, or has tied it to a session, in a way
+  // that may cost `holder` the node's lock.
+  bool IsRemovalAsked(Position instance, const std::string& path, SessionId holder) const;
 
  private:
   // The requests that may remove whichever node is at one path. A request is settled when its outcome is known.
@@ -97,17 +99,20 @@ class ClientRequests {
     Position upto;           // The settled requests could reach only nodes that were created up to this entry.
   };
 
-  // Completes a command or a part of a batch as OpenCall describes, and adds the causes that its handle gives to `causes`.
-  // Also records the node or the path that the command may remove.
-  void Resolve(const ClientRecord& record, v1::Command& command, CodeSet& causes);
-  // Records that the outcome of a command or part is known, so that it cannot remove nodes that are created later.
-  void SettleRemoval(const v1::Command& command);
+  // A path, and the only session whose hold a removal may end. None: it may end any.
+  using RemovalKey = std::pair<std::string, SessionId>;
 
-  std::vector<ClientRecord> clients_;                    // The record of client N is at index N - 1.
-  std::set<SessionId> ends_;                             // The sessions for which IsEndAsked is true.
-  std::set<Position> removed_nodes_;                     // The instances that a Delete through a handle has named.
-  std::map<std::string, RemovalsByPath> removed_paths_;  // The requests that name a path instead, by that path.
-  Position applied_;                                     // The latest entry that the cell has applied.
+  // Completes a command or a part of a batch as OpenCall describes, and adds the causes that its handle gives to `causes`.
+  // Also records the node that the command may remove through a handle.
+  void Resolve(const ClientRecord& record, v1::Command& command, CodeSet& causes);
+  // Returns the removals by path that the call may make.
+  static std::vector<RemovalKey> RemovalsOf(const OpenCall& call);
+
+  std::vector<ClientRecord> clients_;                   // The record of client N is at index N - 1.
+  std::set<SessionId> ends_;                            // The sessions for which IsEndAsked is true.
+  std::set<Position> removed_nodes_;                    // The instances that a Delete through a handle has named.
+  std::map<RemovalKey, RemovalsByPath> removed_paths_;  // The requests that name a path instead.
+  Position applied_;                                    // The latest entry that the cell has applied.
 };
 
 }  // namespace bramah::sim

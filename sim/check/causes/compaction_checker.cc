@@ -70,7 +70,8 @@ LogIndex CompactionChecker::FollowEffects(const ProcessStep& step) {
 void CompactionChecker::MeasureSnapshot(const Effects& effects, Effects::Ref batch) {
   for (const FileOp& op : effects.file_ops(effects.disk(batch))) {
     const bool writes_snapshot = op.kind == FileOp::kWrite && op.file.kind == FileKind::kSnapshotTmp;
-    if (writes_snapshot) state_bytes_ = std::max(state_bytes_, op.offset + op.length);
+    const bool reads_snapshot = op.kind == FileOp::kRead && op.file.kind == FileKind::kSnapshot;
+    if (writes_snapshot || reads_snapshot) state_bytes_ = std::max(state_bytes_, op.offset + op.length);
   }
 }
 

@@ -30,7 +30,7 @@ class CompactionChecker {
  private:
   // Follows the step's disk batches and snapshots. Returns the index up to which the log counts as compacted after the step.
   LogIndex FollowEffects(const ProcessStep& step);
-  // Raises `state_bytes_` to the size of the snapshot file that the batch writes, if it writes one.
+  // Raises `state_bytes_` to the size of the snapshot file that the batch writes or reads, if any.
   void MeasureSnapshot(const Effects& effects, Effects::Ref batch);
   bool IsSnapshotDue(const replica::ServerView& view) const;
   // Measures the state, and reports unless its size explains the wait. The call is expensive, for it encodes the whole state.

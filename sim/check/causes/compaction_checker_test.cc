@@ -20,6 +20,17 @@ TEST_F(CompactionCheckerTest, OnlyABusyDiskExplainsALongLog) {
   EXPECT_EQ(Reported(), "cause.feature/compaction");
 }
 
+TEST_F(CompactionCheckerTest, ALargeSnapshotThatWasReadAtTheStartAllowsALongerLog) {
+  settings_.snapshot_after_entries = 10;
+  CompactionChecker checker(&settings_);
+  out().Disk(Lane(), 1, {{.kind = FileOp::kRead, .file = {FileKind::kSnapshot, 1}, .length = 1 << 20}});
+  checker.AfterStep(OfReplica(0));
+  server_.applied = LogIndex(11);
+  checker.AfterStep(OfReplica(0, DiskDone{}));
+  checker.AfterStep(OfReplica(13 * kSecond));
+  EXPECT_EQ(Reported(), "");
+}
+
 TEST_F(CompactionCheckerTest, EntriesThatAreAppliedDuringASnapshotBeginNoOther) {
   settings_.snapshot_after_entries = 10;
   CompactionChecker checker(&settings_);

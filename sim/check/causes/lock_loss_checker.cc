@@ -11,7 +11,8 @@ namespace bramah::sim {
 bool LockLossChecker::WantsLock(const ClientRecord& record, uint64_t handle) const {
   const auto found = record.handles.find(handle);
   if (found == record.handles.end() || !found->second.holds || found->second.poisoned) return false;
-  return !record.Asks(v1::RELEASE, handle) && !requests_->IsRemovalAsked(found->second.instance, found->second.path);
+  return !record.Asks(v1::RELEASE, handle) &&
+         !requests_->IsRemovalAsked(found->second.instance, found->second.path, record.session);
 }
 
 uint64_t LockLossChecker::HandleInUse(uint32_t client, HandleId at_master) const {
@@ -43,7 +44,7 @@ bool LockLossChecker::IsLostForCause(const Holding& holding, const cell::Cell& c
   }
   const bool removes = Is(kind, Fact::kRemovesNode) || Is(kind, Fact::kEndsSession) || kind == v1::BATCH;
   return removes && cell.tree().Find(holding.instance) == nullptr &&
-         requests_->IsRemovalAsked(holding.instance, std::string(holding.path.view()));
+         requests_->IsRemovalAsked(holding.instance, std::string(holding.path.view()), holding.owner.session);
 }
 
 void LockLossChecker::AfterEntry(Time at, const cell::Cell& cell, const v1::Command& command) {

@@ -217,7 +217,7 @@ CodeSet RefusalChecker::CausesInClient(const ClientRecord& record, const OpenCal
   const v1::Command& command = call.command;
   const v1::CommandKind kind = command.kind();
   CodeSet codes = RefusalsOfForm(command);
-  codes.AddIf(record.cells.size() > 1 || record.sites.size() > 1, v1::MIXED_CELLS);
+  codes.AddIf(record.cells.size() > 1, v1::MIXED_CELLS);
   if (command.stale() || kind == v1::OPEN_SESSION) return codes;
   codes.AddIf(record.state == SessionState::kNone, v1::NO_SESSION);
   codes.AddIf(record.state == SessionState::kExpired, v1::SESSION_EXPIRED);
@@ -229,7 +229,7 @@ CodeSet RefusalChecker::CausesInClient(const ClientRecord& record, const OpenCal
   if (found == record.handles.end()) return codes;
   const OwnedHandle& handle = found->second;
   // A client gives up a lock as soon as it is told that the node is about to be removed.
-  const bool may_be_revoked = requests_->IsRemovalAsked(handle.instance, handle.path);
+  const bool may_be_revoked = requests_->IsRemovalAsked(handle.instance, handle.path, record.session);
   const bool needs_lock = kind == v1::RELEASE || kind == v1::GET_SEQUENCER;
   codes.AddIf(kind == v1::ACQUIRE && may_be_revoked, v1::CANCELLED);
   codes.AddIf(needs_lock && (may_be_revoked || !handle.holds), v1::LOCK_NOT_HELD);

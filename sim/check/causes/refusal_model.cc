@@ -47,8 +47,8 @@ bool HasOptionOutOfRange(const v1::Command& command) {
 // Adds the refusals for which a command, or a part of a batch, alone gives a cause.
 void AddFaultsOfForm(const v1::Command& command, CodeSet& codes) {
   const v1::CommandKind kind = command.kind();
-  const bool needs_path =
-      kind == v1::OPEN || kind == v1::CREATE || kind == v1::GET_LOCKS || Is(kind, Fact::kAtPath) || command.stale();
+  const bool names_tree = kind == v1::GET_LOCKS || kind == v1::SET_TREE_ACL;
+  const bool needs_path = kind == v1::OPEN || kind == v1::CREATE || names_tree || Is(kind, Fact::kAtPath) || command.stale();
   if ((needs_path || !command.path().empty()) && !IsCellPath(command.path())) {
     codes.Add(v1::BAD_NAME);
     codes.Add(FaultOfPath(command.path()));
@@ -62,6 +62,11 @@ void AddFaultsOfForm(const v1::Command& command, CodeSet& codes) {
   codes.AddIf(command.permits() > lock::kPermitsMax, v1::TOO_MANY_PERMITS);
 }
 
+bool NeedsFeatureTrees(const v1::Command& command) {
+  return command.kind() == v1::SET_TREE_ACL || command.kind() == v1::DELETE_FREE_AT ||
+         std::ranges::any_of(command.parts(), NeedsFeatureTrees) || std::ranges::any_of(command.otherwise(), NeedsFeatureTrees);
+}
+
 // Collects the refusals of one call in one state. Each Check function adds to `codes_` the refusals whose conditions hold.
 class RefusalModel {
  public:
@@ -70,6 +75,7 @@ class RefusalModel {
 
   // Returns the refusals of the command. May be called only once.
   CodeSet Of(const v1::Command& command) {
+    codes_.AddIf((cell_.features() & v1::FEATURE_TREES) == 0 && NeedsFeatureTrees(command), v1::UNSUPPORTED);
     switch (command.kind()) {
       case v1::OPEN_SESSION: CheckOpenSession(command); break;
       case v1::EVICT_SESSION: CheckEviction(command); break;
@@ -79,6 +85,7 @@ class RefusalModel {
       case v1::CHECK_SEQUENCER: CheckSequencer(command.sequencer(), command.mode()); break;
       case v1::OPEN: CheckOpen(command); break;
       case v1::BATCH: CheckBatch(command); break;
+      case v1::SET_TREE_ACL: CheckTree(command); break;
       default: CheckNodeCommand(command);
     }
     return codes_;
@@ -99,7 +106,7 @@ class RefusalModel {
   }
 
   // Checks that the ACL of this name admits the caller. The ACL is the file /acl/NAME, which lists principals.
-  void CheckAcl(const std::string& acl) {
+  void CheckAcl(const std::string& acl, v1::Code refusal = v1::PERMISSION_DENIED) {
     const bool is_superuser = session_ != nullptr && session_->Is(session::Session::kSuperuser);
     if (acl == "everyone" || is_superuser) return;
     const lock::Node* const file = acl == "nobody" ? nullptr : NodeAt("/acl/" + acl);
@@ -107,7 +114,7 @@ class RefusalModel {
     for (std::string word; words >> word;) {
       if (word == principal_) return;
     }
-    codes_.Add(v1::PERMISSION_DENIED);
+    codes_.Add(refusal);
   }
 
   // Checks that the caller is an operator, that is, may change the ACLs of the root.
@@ -268,6 +275,32 @@ class RefusalModel {
       CheckAcl(node.acl->names.write);
       codes_.AddIf(node.path.view() == "/", v1::ROOT_IS_PERMANENT);
       codes_.AddIf(!node.children().empty(), v1::NOT_EMPTY);
+      const auto is_other = [this](const auto& hold) { return session_ != nullptr && hold.first.session != session_->id(); };
+      codes_.AddIf(command.kind() == v1::DELETE_FREE_AT && std::ranges::any_of(node.lock.holders(), is_other), v1::LOCK_CONFLICT);
+    }
+  }
+
+  void CheckTree(const v1::Command& command) {
+    codes_.AddIf(command.path() == "/" && (command.tree_flags() & v1::TREE_REPLACE) != 0, v1::ROOT_IS_PERMANENT);
+    const lock::Node* const top = NodeAt(command.path());
+    if (top == nullptr) return codes_.Add(v1::NOT_FOUND);
+    CheckAcl(top->acl->names.change);
+    codes_.AddIf(command.compare() && command.generation() != top->acl_generation, v1::GENERATION_MISMATCH);
+    CheckNodesBelow(*top, command);
+  }
+
+  void CheckNodesBelow(const lock::Node& directory, const v1::Command& command) {
+    const auto is_other = [](const std::string& name, const std::string& given) {
+      return !given.empty() && name != given && name != "everyone";
+    };
+    for (const auto& [name, instance] : directory.children()) {
+      const lock::Node& node = *cell_.tree().Find(instance);
+      const lock::AclNames& names = node.acl->names;
+      const bool has_other = is_other(names.read, command.acl_read()) || is_other(names.write, command.acl_write()) ||
+                             is_other(names.change, command.acl_change());
+      codes_.AddIf(has_other && (command.tree_flags() & (v1::TREE_REPLACE | v1::TREE_KEEP)) == 0, v1::OTHER_ACL_BELOW);
+      if ((command.tree_flags() & v1::TREE_SKIP_DENIED) == 0) CheckAcl(names.change, v1::DENIED_BELOW);
+      CheckNodesBelow(node, command);
     }
   }
 

@@ -31,7 +31,7 @@ void AclChecker::AfterChange(Time at, const CoreEvent& change, const cell::Cell&
 
 void AclChecker::BeforeChange(Time at, const CoreEvent& change, const cell::Cell& cell) {
   const v1::CommandKind kind = change.command;
-  const bool always = Is(kind, Fact::kTakesAclChanger) || Is(kind, Fact::kRemovesNode) || Is(kind, Fact::kAtPath);
+  const bool always = kind == v1::SET_ACL || Is(kind, Fact::kRemovesNode) || Is(kind, Fact::kAtPath);
   if (!change.effect || !(always || (Is(kind, Fact::kTakesWriter) && CoversHandles(cell)))) return;
   const auto access =
       change.instance ? cell.AccessTo(change.session, change.instance) : cell.AccessOf(change.session, change.handle);
@@ -83,6 +83,12 @@ bool AclChecker::HasLostWrite(const cell::Cell& cell, SessionId session, Positio
   if (!CoversHandles(cell) || node == nullptr || node->acl->names.write == "everyone") return false;
   const auto access = cell.AccessTo(session, instance);
   return access.has_value() && !Permits(access->write, access->principal) && !IsSuperuser(cell, session);
+}
+
+bool AclChecker::HasRight(const cell::Cell& cell, SessionId session, Position instance,
+                          cell::AccessView::List cell::AccessView::*right) {
+  const auto access = cell.AccessTo(session, instance);
+  return access.has_value() && (Permits(*access.*right, access->principal) || IsSuperuser(cell, session));
 }
 
 void AclChecker::CheckRead(Time at, const cell::Cell& cell, SessionId session, Position instance, std::string_view checker) {

@@ -28,6 +28,9 @@ class AclChecker {
   // These return whether the session's handles on the node have lost a right.
   static bool HasLostWrite(const cell::Cell& cell, SessionId session, Position instance);
   static bool HasLostRead(const cell::Cell& cell, SessionId session, Position instance);
+  // Returns whether the node's ACL for `right` lists the session's principal, or that is the superuser.
+  static bool HasRight(const cell::Cell& cell, SessionId session, Position instance,
+                       cell::AccessView::List cell::AccessView::* right);
   void CheckAccess(Time at, const cell::AccessView& access, std::string_view checker = "acl.enforced");
   // The session is shown the node, so the read ACL has to list it now.
   void CheckRead(Time at, const cell::Cell& cell, SessionId session, Position instance,

@@ -1,8 +1,10 @@
 #include "sim/check/lock/lock_checker.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "absl/strings/str_cat.h"
+#include "core/api/sequencer.h"
 #include "sim/base/command_facts.h"
 
 namespace bramah::sim {
@@ -35,6 +37,24 @@ void LockChecker::CheckLocks(Time at, ReplicaId replica, const std::vector<cell:
       report(absl::StrCat("is held by session ", holder.session.value(), ", which does not exist"));
     }
     if (lock.mode != v1::FREE) CheckGeneration(at, replica, lock);
+  }
+}
+
+void LockChecker::BeforeChange(Time at, const CoreEvent& change, const v1::Command& command, const cell::Cell& cell) {
+  const lock::Node* const node = change.command == v1::DELETE_FREE_AT ? cell.tree().Find(change.instance) : nullptr;
+  if (node == nullptr || !change.effect) return;
+  reporter_->Judged("lock.removal");
+  const auto& holders = node->lock.holders();
+  for (const auto& [owner, hold] : holders) {
+    const auto names_only_this_hold = [&](const v1::Command& guard) {
+      const Sequencer fence = ParseSequencer(guard.sequencer()).value_or(Sequencer());
+      const auto fits = [&fence](const lock::Hold& of) { return of.generation == fence.generation && of.permit == fence.permit; };
+      return fence.instance == node->instance && fits(hold) && std::ranges::count_if(holders | std::views::values, fits) == 1;
+    };
+    if (owner.session == change.session || std::ranges::any_of(command.guards(), names_only_this_hold)) continue;
+    reporter_->Report("lock.removal", at,
+                      absl::StrCat("session ", change.session.value(), " removes ", std::string(node->path.view()),
+                                   " without force, although session ", owner.session.value(), " holds its lock"));
   }
 }
 

@@ -4,6 +4,8 @@
 //                          exist [INV-1]
 //   lock.generation        every period of being held has a higher generation than the one before, by name and permit
 //                          [INV-8, A-01]
+//   lock.removal           DELETE_FREE_AT ends no hold of another session, except the one that a sequencer of its batch names
+//                          [D-86]
 #ifndef BRAMAH_SIM_CHECK_LOCK_LOCK_CHECKER_H_
 #define BRAMAH_SIM_CHECK_LOCK_LOCK_CHECKER_H_
 
@@ -26,6 +28,8 @@ class LockChecker {
   // Whether a command or a part of a Batch may have changed who holds a lock.
   static bool MayChangeLocks(const CoreEvent& change);
   void CheckLocks(Time at, ReplicaId replica, const std::vector<cell::LockView>& locks, const cell::Cell* cell);
+  // `change`: `command`, or a part of it. `cell`: the state before their entry.
+  void BeforeChange(Time at, const CoreEvent& change, const v1::Command& command, const cell::Cell& cell);
 
  private:
   struct Period {  // of being held

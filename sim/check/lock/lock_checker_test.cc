@@ -8,6 +8,8 @@
 #include "sim/check/raft/digest_checker.h"
 #include "sim/check/testing/witness_text.h"
 
+#include "core/cell/testing/test_cell.h"
+
 namespace bramah::sim {
 namespace {
 
@@ -46,6 +48,28 @@ class LockCheckerTest : public testing::Test {
   Probes probes_;
   Time now_ = 0;
 };
+
+TEST_F(LockCheckerTest, ARemovalWithoutForceEndsOnlyItsOwnOrANamedHold) {
+  cell::TestCell cell;
+  cell.Apply(cell::NewEpoch({1, 2}));
+  const uint64_t holder = cell.Session();
+  cell.Apply(cell::OpenPath(holder, 1, 1, "/f", cell::kFile));
+  cell.Apply(cell::AcquireOf(holder, 2, 1, v1::EXCLUSIVE));
+  const auto removed_by = [&](uint64_t session, const v1::Command& command) {
+    CoreEvent removal;
+    removal.command = v1::DELETE_FREE_AT;
+    removal.effect = true;
+    removal.session = SessionId(session);
+    removal.instance = cell.Lock("/f").instance;
+    checker_.BeforeChange(1, removal, command, cell.cell());
+    return Fired();
+  };
+  v1::Command fenced;
+  fenced.add_guards()->set_sequencer(cell.Read(v1::GET_SEQUENCER, holder, 1).sequencer());
+  EXPECT_EQ(removed_by(holder, {}), "");
+  EXPECT_EQ(removed_by(holder + 1, fenced), "");
+  EXPECT_EQ(removed_by(holder + 1, {}), "lock.removal");
+}
 
 TEST_F(LockCheckerTest, AcceptsHoldersOneAfterTheOtherAndSharedOnesTogether) {
   Check({Held(v1::EXCLUSIVE, 10, {1})});

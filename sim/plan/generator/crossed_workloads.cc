@@ -60,6 +60,29 @@ class Crossing {
     for (int left = 4; left > 0; --left) AddPipeline();
   }
 
+  // A tree gets new ACL names again and again, while clients read, create and remove its files.
+  void AddTreeWalks() {
+    if (!dice_.Hit(350'000) || settings_.network.clients_mistaken) return;
+    using O = v1::Operation;
+    constexpr std::array kFiles = {"/tree/a", "/tree/b", "/tree/d/e", "/tree/d/f", "/tree/d/g", "/tree/y", "/tree/z"};
+    constexpr std::array kKinds = {O::SET, O::SET, O::SET, O::REMOVE, O::REMOVE, O::GET};
+    const Duration gap = 4 * (plan_.network().delay_max_ns() + plan_.disk().sync_max_ns());
+    Time at = dice_.In(0, plan_.duration_ns() / 2);
+    for (int round = 0; round < 6 && at + 6 * gap < plan_.duration_ns(); ++round, at += 6 * gap) {
+      AddOne(O::MAKE_DIRECTORY, "/tree", at);
+      AddOne(O::MAKE_DIRECTORY, "/tree/d", at + gap);
+      const Time walks_at = at + 3 * gap + dice_.In(0, 3);
+      O& walk = AddOne(O::SET_ACL, "/tree", walks_at);
+      walk.set_at_path(true);
+      walk.set_who_may(dice_.Hit(150'000));
+      for (const char* const file : kFiles) {
+        if (round == 0) AddOne(O::SET, file, at + 2 * gap);
+        const O::Kind kind = kKinds.at(static_cast<size_t>(dice_.In(0, kKinds.size() - 1)));
+        AddOne(kind, file, walks_at + dice_.In(-gap / 4, gap / 2)).set_at_path(true);
+      }
+    }
+  }
+
  private:
   // The client c1 calls on a directory and its files without waiting for the answers, while it holds the lock of one.
   void AddPipeline() {
@@ -330,6 +353,7 @@ void AddCrossedWorkloads(const Settings& settings, v1::Plan& plan) {
   if (plan.clients() == 0) return;
   Crossing(settings, plan, 0).AddAll();
   Crossing(settings, plan, 21).AddPipelines();
+  Crossing(settings, plan, 22).AddTreeWalks();
 }
 
 }  // namespace bramah::sim

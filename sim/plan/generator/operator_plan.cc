@@ -159,7 +159,9 @@ void AddMoves(Author& author, v1::Plan& plan) {
   for (const uint32_t id : moving) {
     const Time at = all_at_once ? together : author.During(10, 90);
     author.Act(v1::Fault::MOVE, id, at).set_amount(keeps_list && moving.size() == 1 ? 1 : 0);
-    if (author.dice().Hit(700'000)) author.Order(v1::Operation::CHANGE_MEMBERS, at + kSecond).set_moves(id);
+    // In a cell of one or two, the command has to come first.
+    const Time ordered_at = author.dice().Hit(FoundersOf(plan) < 3 ? 700'000 : 200'000) ? at - at / 8 : at + kSecond;
+    if (author.dice().Hit(700'000)) author.Order(v1::Operation::CHANGE_MEMBERS, ordered_at).set_moves(id);
   }
 }
 
@@ -180,6 +182,18 @@ void AddRestores(const Settings& settings, Author& author, v1::Plan& plan) {
   }
 }
 
+// When faults end, all founders go back to recent snapshots of their volumes. Those have the sessions of the running clients, but
+// not their latest writes.
+void RollBackWholeCell(Author& author, v1::Plan& plan) {
+  const Time at = plan.duration_ns() - 1;
+  const Duration age = std::min(at / 2, author.dice().LogIn(kSecond / 4, kSecond));
+  for (uint32_t id = 1; id <= FoundersOf(plan); ++id) {
+    author.Act(v1::Fault::COPY_DIRECTORY, id, at - age);
+    author.Act(v1::Fault::ROLL_BACK, id, at).set_for_ns(kMillisecond);
+  }
+  for (int i = 0; i < 12; ++i) author.Order(v1::Operation::SET, at - age + age / 16 * i).set_path("/forgotten");
+}
+
 void AddLostDirectories(const Settings& settings, Author& author, v1::Plan& plan) {
   const bool roll_back = settings.admin.story == Story::kRollBack;
   const Time copied = author.During(1, 30);
@@ -187,6 +201,8 @@ void AddLostDirectories(const Settings& settings, Author& author, v1::Plan& plan
   std::vector<uint32_t> struck = author.Some(FoundersOf(plan));
   // A restore would change the members, so a cell with quorums has to survive without one.
   if (SetsQuorums(plan)) struck.resize(std::min<size_t>(struck.size(), SpareFoundersOf(plan)));
+  const bool may_fork = roll_back && !SetsQuorums(plan) && 2 * struck.size() > FoundersOf(plan);
+  if (may_fork && settings.admin.members_change_every == 0 && author.dice().Hit(600'000)) return RollBackWholeCell(author, plan);
   for (const uint32_t id : struck) {
     if (roll_back) author.Act(v1::Fault::COPY_DIRECTORY, id, copied + author.Restart());
     const v1::Fault& loss = author.Act(roll_back ? v1::Fault::ROLL_BACK : v1::Fault::EMPTY_DIRECTORY, id, at + author.Restart());

@@ -117,7 +117,7 @@ void ApplyDrawnProfile(Dice& dice, Settings& settings, v1::Plan& plan) {
   if (share.profile == "compact") settings.disks.no_space_every = 5 * kSecond;            // only new files need space
   if (settings.proxies && plan.clients() % 4 == 0) plan.set_clients(plan.clients() - 1);  // so that the last one uses a proxy
   if (settings.proxies && dice.Hit(850'000)) ShortLeases(dice, *plan.mutable_knobs());    // so that a proxy's promises lapse
-  if (share.profile == "short-reigns" || share.profile == "power" || share.profile == "failover")
+  if (share.profile == "short-reigns" || share.profile == "power" || share.profile == "failover" || share.profile == "transfers")
     settings.triggers.voters_struck = 16;
   if (settings.triggers.voters_struck > 0 || dice.Hit(600'000)) TearOften(*plan.mutable_disk());
   if (share.profile == "unsynced" && dice.Hit(500'000)) FailLateSyncs(settings, plan);
@@ -188,6 +188,7 @@ void DrawLimits(const Settings& settings, v1::Plan& plan) {
   if (dice.Hit(200'000) && plan.proxies() > 0) knobs.set_proxy_clients_max(spare);
   if (dice.Hit(80'000)) knobs.set_session_handles_max(4 * spare);
   if (dice.Hit(120'000)) knobs.set_requests_inflight_max(2 * spare);
+  if (dice.Hit(700'000)) knobs.set_tree_step_max(spare);
   if (!settings.work.small_quotas || sessions > plan.clients()) return;  // The model of ZooKeeper has no quotas.
   knobs.set_cell_bytes_max(static_cast<uint64_t>(dice.In(900, 1'500)));
   if (dice.Hit(400'000)) knobs.set_children_max(24 + 4 * spare);

@@ -26,8 +26,8 @@ void CheckOptions(const Load& load, const char* list, int i, Complaints& bad) {
   bad.Need(!load.no_wait() || !load.stale(), at(".no_wait"), "requires a session, which a stale read does not have");
   const bool changes = kind == Op::SET || kind == Op::COMPARE_AND_SET || kind == Op::ADD || kind == Op::REMOVE;
   const bool looks = !load.stale() && (reads || kind == Op::STAT);
-  bad.Need(!load.at_path() || changes || looks || IsLock(kind), at(".at_path"),
-           "applies only to SET, COMPARE_AND_SET, ADD, REMOVE, locks and current reads");
+  bad.Need(!load.at_path() || changes || looks || IsLock(kind) || kind == Op::SET_ACL, at(".at_path"),
+           "applies only to SET, COMPARE_AND_SET, ADD, REMOVE, SET_ACL, locks and current reads");
   bad.Need(!load.observe() || kind == Op::WATCH, at(".observe"), "applies only to WATCH");
   bad.Need(!load.if_seen() || kind == Op::REMOVE, at(".if_seen"), "applies only to REMOVE");
   bad.Need(!load.forbidden() || kind == Op::BATCH, at(".forbidden"), "applies only to BATCH");

@@ -49,7 +49,8 @@ OperatorCheckers::OperatorCheckers(const OperatorSettings& settings, Nodes& node
 void OperatorCheckers::Booted(Time at, ReplicaId replica) {
   const replica::ServerConfig& config = nodes_.ConfigOf(replica.value() - 1);
   // Each pod is at the address of a founder, whatever its id.
-  const auto founders = config.dialling.slot != 0 ? settings_.replicas : static_cast<uint32_t>(config.bootstrap.members_size());
+  const auto founders =
+      config.dialling.listed.empty() ? static_cast<uint32_t>(config.bootstrap.members_size()) : settings_.replicas;
   mistakes_.Booted(at, replica, config.founding.allowed, config.founding.with_all ? std::min(founders, settings_.replicas) : 0);
 }
 
@@ -80,7 +81,7 @@ void OperatorCheckers::MessageLeft(Time at, ReplicaId replica, const Claim& clai
 
 void OperatorCheckers::ExcuseFork(Time at) {
   if (!forked() || excused_) return;
-  excused_ = true;
+  excused_ = has_forked_ = true;
   grants_.Forked(at);
   if (timeline_ != nullptr) timeline_(at, "an undetectable mistake: " + mistakes_.fork());
 }
@@ -124,8 +125,10 @@ void OperatorCheckers::Lifted() {
 }
 
 void OperatorCheckers::Restored(Time at, const backup::Backup& from, const backup::Founder& founder,
-                                const std::vector<FileOp>& ops, bool at_once) {
+                                const std::vector<FileOp>& ops, bool is_complete) {
+  const bool at_once = founder.wait == 0;
   const uint32_t incarnation = IncarnationOf(Position(founder.origin));
+  for (const auto& [id, endpoint] : founder.members) checkers_.DiskEmptied(ReplicaId(id));
   checkers_.Restored(at, incarnation, founder.id, ops, forked());
   // A fork that was founded by replicas with wrong members has no operators.
   const bool open_to_all = forked() && from.cell.EveryoneOperates();
@@ -135,7 +138,7 @@ void OperatorCheckers::Restored(Time at, const backup::Backup& from, const backu
   excused_ = false;
   replaced_at_.emplace(at, incarnation_);
   incarnation_ = incarnation;
-  grants_.Restoring(at);
+  grants_.Restoring(at, is_complete);
   lineage_.StaysClosed(at + (at_once ? 0 : settings_.opening_wait));
   lineage_.StaysClosedToZooKeeper(at + (at_once ? 0 : settings_.zookeeper_opening_wait));
   lineage_.Restored(at, incarnation, from.cell.id(), from.meta.index, SavedFilesOf(from.cell));

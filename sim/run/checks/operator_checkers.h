@@ -66,10 +66,10 @@ class OperatorCheckers {
                               std::optional<uint32_t> chosen) {
     CheckRejoinAfterHalt(at, id, why, other, chosen, *checkers_.reporter());
   }
-  // All replicas of the cell have been stopped, and `from` becomes the next cell, on a disk made by `ops`. `at_once` says
-  // that the new cell opens without waiting for the leases of the former one.
+  // All replicas of the cell have been stopped, and `from` becomes the next cell, on a disk made by `ops`. A founder without a
+  // wait opens at once. `is_complete`: the operator was told that `from` has every acknowledged write.
   void Restored(Time at, const backup::Backup& from, const backup::Founder& founder, const std::vector<FileOp>& ops,
-                bool at_once);
+                bool is_complete);
 
   // Checks that the replicas have detected the mistakes of which they have evidence. Call this when faults have ended so long ago
   // that every replica has met the others.
@@ -77,6 +77,8 @@ class OperatorCheckers {
 
   // Returns true if a mistake has forked the present cell.
   bool forked() const { return mistakes_.forked(); }
+  // Returns true if that has happened to any incarnation.
+  bool has_forked() const { return has_forked_; }
   // Returns the latest configuration that the present cell has committed. The result has no members if there is none.
   const v1::Configuration& members() const { return orders_->committed(); }
 
@@ -92,6 +94,7 @@ class OperatorCheckers {
   Grants& grants_;
   const Timeline& timeline_;
   bool excused_ = false;  // The fork of the present cell has been excused.
+  bool has_forked_ = false;
   MistakeChecker mistakes_;
   ChangeChecker changes_;
   LineageChecker lineage_;

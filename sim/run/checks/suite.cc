@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/raft/members.h"
 #include "core/wire/relay.h"
 #include "sim/base/stream.h"
 
@@ -21,6 +22,13 @@ std::string_view CheckerOfHalt(HaltReason why) {
     case HaltReason::kLostPromise: return "cause.halt/lost_promise";
     default: return "cause.halt";
   }
+}
+
+// Returns where the options of a replica say that it is, or "". Its --listen is empty if that is a wildcard.
+std::string GivenAddressOf(const replica::ServerConfig& config) {
+  if (!config.dialling.listen.empty()) return config.dialling.listen;
+  const v1::Member* const entry = raft::FindMember(config.bootstrap, config.self);
+  return entry != nullptr ? entry->endpoint() : config.dialling.listed;
 }
 
 // Returns the replicas on the operation's list that wait to join, and that `watcher` can reach.
@@ -90,6 +98,7 @@ bool CheckerSuite::Finish() {
   for (ProcessId id = 0; id < world_->replicas(); ++id) {
     if (const auto* const view = ServerAt(*world_, id)) checkers_.Recheck(world_->now(), NameOf(id).replica(), *view);
   }
+  if (trials_ != nullptr && !operators_.forked()) trials_->RunEnded();
   return checkers_.Finish(world_->now());
 }
 
@@ -121,6 +130,10 @@ void CheckerSuite::Stepped(Time at, ProcessId process, const Node& node, const I
     const bool is_proxy = name.kind == ProcessName::kClient && name.number <= settings_.causes.proxies;
     state.leases.emplace(settings_.leases, name, is_proxy);
     state.clock_doubted = false;
+    if (name.kind == ProcessName::kReplica || world_->IsCopy(process)) {
+      const replica::ServerConfig& config = foreign ? nodes_.CopyOf(name.number - 1).config : nodes_.ConfigOf(process);
+      state.displacement.emplace(name.number, GivenAddressOf(config), world_->EndpointAt(process));
+    }
   }
   if (const auto* const rate = std::get_if<ClockRate>(&input)) state.clock_doubted = !rate->trusted;
   const Time local = world_->ClockOf(process).ToLocal(at);
@@ -135,6 +148,7 @@ void CheckerSuite::Stepped(Time at, ProcessId process, const Node& node, const I
   if (name.kind == ProcessName::kReplica) CheckReplica(process, step);
   if (name.kind == ProcessName::kClient) CheckClient(static_cast<const ClientNode&>(node), step);
   if (state.leases.has_value()) state.leases->AfterStep(step);
+  if (state.displacement.has_value()) state.displacement->AfterStep(step, *step.server);
   if (world_->IsCopy(process)) return;
   if (foreign) return foreign_->AfterStep(at, name.replica(), *step.server, effects);
   if (!reporter_->failed()) CheckCauses(process, step);
@@ -150,6 +164,7 @@ void CheckerSuite::CheckReplica(ProcessId process, const ProcessStep& step) {
   processes_[process].in_service = view.ready;
   original_.AfterStep(step.at, replica, view);
   operators_.AfterStep(step);
+  rollbacks_.AfterReplicaStep(step);
   const bool busy = world_->IsBusy(process);
   if (busy) causes_.Busy(NameOf(process));
   if (view.held_since != kNever) checkers_.AllowWriteWait(causes_.CreditSince(NameOf(process), view.held_since), busy);
@@ -169,6 +184,7 @@ void CheckerSuite::ExcuseSessionOfFork(Time at, uint32_t client, const client::C
 void CheckerSuite::CheckClient(const ClientNode& node, const ProcessStep& step) {
   const client::ClientView& own = *step.client;
   ExcuseSessionOfFork(step.at, step.number, own);
+  rollbacks_.AfterClientStep(step, operators_.has_forked());
   checkers_.AfterClientStep(step.at, step.number, own, step.effects);
   if (node.proxy() == nullptr) return;
   // The proxy's cache is checked as if it were that of a client with an active session.

@@ -5,7 +5,7 @@
 //   1. OperatorCheckers. These checkers come first, because the step may fork the cell and so earn an excuse.
 //   2. Checkers: AllowWriteWait if a write is waiting, then AfterReplicaStep.
 //   3. ZooKeeperClients. The state then goes to the programs' history if the cell is forked or has just been restored.
-//   4. LeaseCheckers.
+//   4. LeaseCheckers and DisplacementChecker.
 //   5. Unless a violation has been found: Disruptions, ResourceChecker, then CauseCheckers.
 //   6. Together with 5, if the replica is ready: CellReplay. Before each entry it calls Checkers, CauseCheckers and ModelChecker.
 //      After each entry it calls Checkers, the programs' history, CauseCheckers and ModelChecker.
@@ -31,6 +31,8 @@
 #include "sim/check/checkers.h"
 #include "sim/check/leases/lease_checkers.h"
 #include "sim/check/model/model_checker.h"
+#include "sim/check/operator/displacement_checker.h"
+#include "sim/check/operator/rollback_checker.h"
 #include "sim/check/raft/replica_checkers.h"
 #include "sim/check/step.h"
 #include "sim/run/checks/address_checker.h"
@@ -61,6 +63,8 @@ class CheckerSuite final : public Observer {
   void Attach(World& world, RecordState record);
   // Makes the checks at the end of a run. Returns false if a check has reached its limit, so that the run is inconclusive.
   bool Finish();
+  // Returns the probes that trials have reached.
+  Probes probes() const { return trials_ == nullptr ? Probes() : trials_->probes(); }
 
   Checkers& checkers() { return checkers_; }
   Reporter* reporter() { return reporter_; }
@@ -109,6 +113,7 @@ class CheckerSuite final : public Observer {
   // What the suite keeps for each process.
   struct ProcessState {
     std::optional<LeaseCheckers> leases;  // Created anew whenever the process boots.
+    std::optional<DisplacementChecker> displacement;  // The same, for a replica or a copy.
     bool clock_doubted = false;           // The process has been told since it booted that its clock is unreliable.
     bool in_service = false;              // The process is a replica that was ready after its latest step.
   };
@@ -150,6 +155,7 @@ class CheckerSuite final : public Observer {
   std::unique_ptr<ZooKeeperClients> zookeeper_;
   std::unique_ptr<Disruptions> disruptions_;
   OriginalChecker original_{reporter_};
+  RollbackChecker rollbacks_;
   std::unique_ptr<AddressChecker> addresses_;  // Null unless the plan changes or hides addresses.
   std::unique_ptr<HolderChecker> holders_;
   std::unique_ptr<LoadChecker> load_;

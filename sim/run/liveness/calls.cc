@@ -168,12 +168,7 @@ Duration CallChecker::WaitForLeases(ProcessId client, const replica::ServerView&
   const bool held = master.phase != replica::Phase::kServing || master.held_since != kNever;
   const Duration lapse = held || view.state != client::SessionState::kActive || closing ? LapseTime(world_) : 0;
   const uint32_t incarnation = view.session ? IncarnationOf(view.session) : IncarnationOfCell(*view.record);
-  // A client looks for its cell at the former site for five stall times, and may lose its session meanwhile [D-82].
-  const bool has_moved = view.record->has_site() && view.record->site() != master.configuration->site();
-  if (incarnation == 0 || incarnation == IncarnationOfCell(*master.configuration)) {
-    if (!has_moved) return lapse;
-    return lapse + 5 * StallOf(world_.plan(), client - world_.replicas() + 1) + FindMasterTime(world_, client);
-  }
+  if (incarnation == 0 || incarnation == IncarnationOfCell(*master.configuration)) return lapse;
   // The client of a cell that a restore has replaced waits for that cell until its grace period ends. Then it tries all its
   // endpoints once more [D-100].
   const Timing timing = TimingOf(world_.plan());

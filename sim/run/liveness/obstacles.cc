@@ -27,14 +27,12 @@ Duration LongestFaultTail(const v1::Plan& plan) {
 // Nothing is expected of who is gone, or came back without his disk.
 bool IsExpected(const World& world, ProcessId id) { return !world.GoneForGood(id) && !world.HasLostDisk(id); }
 
-// The members of the cell that run and that the master can dial. Only founders are given the endpoints of those that have moved;
-// others have to wait until the operator records them. REQUIRES: there is a master.
+// The members of the cell that run at their recorded endpoints. REQUIRES: there is a master.
 std::vector<ProcessId> MembersOf(const World& world) {
-  const bool is_founder = MasterOf(world)->leader.value() <= FoundersOf(world.plan());
   std::vector<ProcessId> members;
   for (const v1::Member& member : MasterOf(world)->configuration->members()) {
     const ProcessId id = member.id() - 1;
-    if (IsExpected(world, id) && (is_founder || member.endpoint() == world.EndpointAt(id))) members.push_back(id);
+    if (IsExpected(world, id) && member.endpoint() == world.EndpointAt(id)) members.push_back(id);
   }
   return members;
 }

@@ -168,10 +168,22 @@ bool LivenessPhase::Check() {
     operator_.CheckMistakes();
   }
   if (operator_.NeedsRestore() && !(plan_.maintenance() && operator_.RestoreFromDirectory())) return EndUnrestored();
-  if (!AwaitOpening()) return false;
+  if (!AwaitOpening() || !FollowAdvice()) return false;
   calm_.emplace(plan_, world_.now(), kNever);
   if (!plan_.maintenance()) return Settle() && StayQuiet();
   return advance_(MaintenanceFrom(plan_)) && Settle() && Maintain() && StayQuiet();
+}
+
+// Settle then finds a cell that has no master, and so advice that was wrong or missing.
+bool LivenessPhase::FollowAdvice() {
+  constexpr int kAdvicesMax = 3;
+  for (int followed = 0; operator_.moved() && followed < kAdvicesMax; ++followed) {
+    if (!advance_(world_.now() + DeadlineOf(Awaited::kRestart, world_))) return false;
+    if (!operator_.FollowAdvice()) break;
+    reporter_->Judged("operator.recovery");
+    if (!AwaitOpening()) return false;
+  }
+  return true;
 }
 
 bool LivenessPhase::EndUnrestored() {

@@ -72,6 +72,8 @@ class LivenessPhase : public Observer {
   // Adds to the text of an obstacle what the plan itself does to prevent progress, if anything.
   std::string WithLikelyCause(const std::string& what) const;
   void ReportIf(const std::optional<Obstacle>& obstacle);
+  // After moves, has the operator do what `bramah status` advises, until it advises nothing.
+  bool FollowAdvice();
   // Ends the run of a cell that needs a restore and gets none.
   bool EndUnrestored();
   // If all faults end now: when the last disk batch that one has delayed completes.

@@ -35,6 +35,7 @@ class WiredCell {
     v1::Member& member = *config_.bootstrap.add_members();
     member.set_id(1);
     member.set_endpoint("r1");
+    config_.dialling.listen = "r1";  // So it does not look for itself after a restart.
     config_.self = ReplicaId(1);
     config_.bootstrap.set_election_min_ns(150 * kMillisecond);
     config_.bootstrap.set_lease_ns(12 * kSecond);

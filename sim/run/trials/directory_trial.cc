@@ -64,13 +64,6 @@ bool HoldsIntactLog(const storage::Inspection& found, const raft::Log& log) {
 
 // ------------------------------------------------------------------------------------------------------------------ backups
 
-bool HasDefaultCellLimits(const replica::ServerConfig& config) {
-  const cell::Limits& limits = config.limits;
-  const cell::Limits defaults;
-  return limits.sessions_max == defaults.sessions_max && limits.handles_per_session_max == defaults.handles_per_session_max &&
-         limits.bytes_max == defaults.bytes_max && limits.children_max == defaults.children_max;
-}
-
 // Returns whether the backup has the state that the replica has applied.
 bool IsBackupOfState(const backup::Backup& saved, const replica::ServerView& view) {
   if (saved.meta.index != view.applied || !MatchesLog(*view.log, saved.meta)) return false;
@@ -81,14 +74,10 @@ bool IsBackupOfState(const backup::Backup& saved, const replica::ServerView& vie
 
 // A backup of the applied entries must have the replica's state, also after it was written to a file [C-70].
 void TryBackup(const ReplicaTrial& trial, storage::Inspection found) {
-  if (!HasDefaultCellLimits(trial.config)) {
-    trial.NotJudged("cell.acknowledged_writes", "a backup applies entries under the default limits");
-    return;
-  }
   found.entries.resize(trial.view.applied.Next() - found.first);
   backup::Backup made;
   backup::Backup read;
-  std::optional<Problem> problem = backup::OfReplica(found, made);
+  std::optional<Problem> problem = backup::OfReplica(found, made, trial.config.limits);
   if (!problem.has_value()) problem = backup::Read(backup::Write(made), read);
   const bool same = !problem.has_value() && IsBackupOfState(read, trial.view);
   trial.Expect("cell.acknowledged_writes", same, "would differ from a backup that is made of its directory");
@@ -101,7 +90,7 @@ void TryBackupWithoutSnapshot(const ReplicaTrial& trial, const Disk& disk, stora
   const storage::Inspection damaged = InspectWithoutFile(disk, {FileKind::kSnapshot, intact.snapshot->meta.index.value()});
   if (damaged.refusals.empty()) return;
   backup::Backup made;
-  const std::optional<Problem> refusal = backup::OfReplica(damaged, made);
+  const std::optional<Problem> refusal = backup::OfReplica(damaged, made, trial.config.limits);
   if (refusal.has_value()) return;
   const LogIndex end = made.meta.index.Next();
   if (end < intact.first) {
@@ -110,7 +99,7 @@ void TryBackupWithoutSnapshot(const ReplicaTrial& trial, const Disk& disk, stora
   }
   intact.entries.resize(std::min<size_t>(intact.entries.size(), end - intact.first));
   backup::Backup expected;
-  const std::optional<Problem> problem = backup::OfReplica(intact, expected);
+  const std::optional<Problem> problem = backup::OfReplica(intact, expected, trial.config.limits);
   const bool same = !problem.has_value() && made.cell.digest() == expected.cell.digest();
   trial.Expect("cell.acknowledged_writes", same, "would yield a backup of a state that never existed, if its snapshot were lost");
 }

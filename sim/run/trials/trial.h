@@ -2,7 +2,7 @@
 // a replica on the copy, and compares the results with the running replica. A trial thus reaches faults that would end the run,
 // in directories that only a run produces. The run sees none of its effects.
 //
-// There are two trials: directory_trial.h and restart_trial.h. trials.h chooses their moments.
+// There are two such trials: directory_trial.h and restart_trial.h. trials.h chooses their moments.
 #ifndef BRAMAH_SIM_RUN_TRIALS_TRIAL_H_
 #define BRAMAH_SIM_RUN_TRIALS_TRIAL_H_
 

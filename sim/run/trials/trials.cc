@@ -4,6 +4,7 @@
 
 #include "sim/check/step.h"
 #include "sim/run/trials/directory_trial.h"
+#include "sim/run/trials/recovery_trial.h"
 #include "sim/run/trials/restart_trial.h"
 
 namespace bramah::sim {
@@ -12,6 +13,7 @@ namespace {
 // The entities of Stream::kOperator from which the trials draw.
 constexpr uint64_t kTrialsDraw = 100;
 constexpr uint64_t kRestartTrialDraw = 101;
+constexpr uint64_t kRecoveryTrialDraw = 102;
 
 }  // namespace
 
@@ -40,6 +42,11 @@ void Trials::Stepped(Time at, ProcessId process, const Node& node, const Input& 
   const Duration longest_pause = 4 * at + world_.plan().duration_ns();
   due = at + dice_.In(0, longest_pause);
   TryReplica(at, process, view, before.durable);
+}
+
+void Trials::RunEnded() {
+  Dice dice(world_.plan().seed(), Stream::kOperator, kRecoveryTrialDraw);
+  if (dice.Hit(200'000) && !reporter_->failed()) probes_ = TryRecovery(world_, dice, *reporter_);
 }
 
 void Trials::TryReplica(Time at, ProcessId process, const replica::ServerView& view, LogIndex previous_write) {

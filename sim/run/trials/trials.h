@@ -6,6 +6,8 @@
 //
 // No trial is run on a directory with a flipped bit, nor on a replica that has halted, knows no cell yet, or has a leader's
 // snapshot to install.
+//
+// A fifth of the runs end with a trial of the whole cell (recovery_trial.h).
 #ifndef BRAMAH_SIM_RUN_TRIALS_TRIALS_H_
 #define BRAMAH_SIM_RUN_TRIALS_TRIALS_H_
 
@@ -26,6 +28,9 @@ class Trials {
 
   // Takes each step of each process, and runs the trials if they are due and the step is suitable.
   void Stepped(Time at, ProcessId process, const Node& node, const Input& input, const Effects& effects);
+  // Runs the recovery trial in some of the runs. Call it when the cell has settled for the last time.
+  void RunEnded();
+  const Probes& probes() const { return probes_; }
 
  private:
   // A replica's log after one of its steps.
@@ -46,6 +51,7 @@ class Trials {
   Time due_;                    // The real time from which a log that was not shortened is tried again.
   Time shortened_due_ = 0;      // The same for a log that was shortened.
   std::vector<LogState> logs_;  // Each replica's log after its latest step, by process.
+  Probes probes_;               // Reached by the recovery trial.
 };
 
 }  // namespace bramah::sim

@@ -124,7 +124,7 @@ struct Batch::State {
       if (code == v1::SEQUENCER_INVALID || code == v1::GUARD_FAILED) return FenceRefused(guards[refused.failed()]);
       if (code == v1::BAD_SEQUENCER) return StatusOf(code, guards[refused.failed()]);
     }
-    return StatusOf(code, NameOf(refused));
+    return StatusOf(code, NameOf(refused), v1::BATCH);
   }
 
   // Binds the guards from `next` on, as many at a time as the session has room for, and then sends the batch.
@@ -271,8 +271,8 @@ Batch& Batch::Add(std::string_view path, int64_t delta, const Bounds& bounds) {
   return *this;
 }
 
-Batch& Batch::Remove(std::string_view path) {
-  state_->ChangePath(CommandOf(v1::DELETE_AT), path);
+Batch& Batch::Remove(std::string_view path, const RemoveOptions& options) {
+  state_->ChangePath(RemovalOf(options), path);
   return *this;
 }
 

@@ -73,7 +73,7 @@ Pending<T> ChangeAt(const std::shared_ptr<SessionLink>& link, v1::Command&& chan
   if (const absl::Status status = Prepare(link, path, &change); !status.ok()) return Failed<T>(link, status);
   const auto promise = PromiseOf<T>(link);
   using enum CallOrder::Access;
-  const auto access = change.kind() == v1::ADD_AT ? kAdd : change.kind() == v1::DELETE_AT ? kRemove : kChange;
+  const auto access = change.kind() == v1::ADD_AT ? kAdd : ActOf(change.kind()) == v1::DELETE ? kRemove : kChange;
   auto start = [=, name = std::string(path), until = link->Until()](const auto& turn, const v1::Command& command) mutable {
     AskCreating(link, command, std::move(name), parents, until, Ending(link, turn, Keeping(promise, read)));
   };  // NOLINT(clang-analyzer-cplusplus.NewDeleteLeaks): the std::function owns it
@@ -123,8 +123,10 @@ Pending<DetailedFile> ReadDetailed(Session& session, std::string_view path) {
   return Look<DetailedFile>(Internal::LinkOf(session), v1::GET_CONTENTS_AT, path, {}, file_of, /*with_stat=*/true);
 }
 
-Pending<void> RemoveAt(const std::shared_ptr<SessionLink>& link, std::string_view path) {
-  return ChangeAt<void>(link, CommandOf(v1::DELETE_AT), path, Done);
+v1::Command RemovalOf(const RemoveOptions& options) { return CommandOf(options.force ? v1::DELETE_AT : v1::DELETE_FREE_AT); }
+
+Pending<void> RemoveAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const RemoveOptions& options) {
+  return ChangeAt<void>(link, RemovalOf(options), path, Done);
 }
 
 std::optional<absl::StatusOr<File>> PeekFile(const Session& session, std::string_view path) {
@@ -189,18 +191,18 @@ Pending<int64_t> Session::AddAsync(std::string_view path, int64_t delta, const B
   });
 }
 
-absl::Status Session::Remove(std::string_view path) {
-  return Wait([&] { return RemoveAsync(path); });
+absl::Status Session::Remove(std::string_view path, const RemoveOptions& options) {
+  return Wait([&] { return RemoveAsync(path, options); });
 }
 
-Pending<void> Session::RemoveAsync(std::string_view path) { return RemoveAt(link_, path); }
+Pending<void> Session::RemoveAsync(std::string_view path, const RemoveOptions& options) { return RemoveAt(link_, path, options); }
 
-absl::Status Session::RemoveIf(std::string_view path, uint64_t generation) {
-  return Wait([&] { return RemoveIfAsync(path, generation); });
+absl::Status Session::RemoveIf(std::string_view path, uint64_t generation, const RemoveOptions& options) {
+  return Wait([&] { return RemoveIfAsync(path, generation, options); });
 }
 
-Pending<void> Session::RemoveIfAsync(std::string_view path, uint64_t generation) {
-  v1::Command remove = CommandOf(v1::DELETE_AT);
+Pending<void> Session::RemoveIfAsync(std::string_view path, uint64_t generation, const RemoveOptions& options) {
+  v1::Command remove = RemovalOf(options);
   remove.set_compare(true);
   remove.set_generation(generation);
   return ChangeAt<void>(link_, std::move(remove), path, Done);

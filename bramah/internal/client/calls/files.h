@@ -17,7 +17,9 @@ namespace bramah {
 Pending<std::vector<Entry>> ListAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const ReadOptions& options = {});
 Pending<Stat> StatAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const ReadOptions& options = {});
 Pending<Handle> OpenAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const OpenOptions& options);
-Pending<void> RemoveAt(const std::shared_ptr<SessionLink>& link, std::string_view path);
+// Returns the command, without its path.
+v1::Command RemovalOf(const RemoveOptions& options);
+Pending<void> RemoveAt(const std::shared_ptr<SessionLink>& link, std::string_view path, const RemoveOptions& options);
 // Commits a batch of one change. The result is the generation that it wrote, or 0.
 Pending<uint64_t> CommitOne(const std::shared_ptr<SessionLink>& link, const Batch& batch);
 

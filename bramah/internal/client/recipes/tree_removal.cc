@@ -17,6 +17,8 @@
 #include "bramah/internal/client/recipes/tree_listing.h"
 #include "bramah/recipes.h"
 #include "core/api/path.h"
+#include "core/api/sequencer.h"
+#include "net_real/base/words.h"
 
 namespace bramah {
 namespace {
@@ -27,16 +29,26 @@ constexpr size_t kRemovalsInFlightMax = 16;
 // cell judges a batch by the state before it, so a directory cannot be in the batch of its children.
 class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
  public:
-  // With a `fence`, each group of removals is added to a copy of that batch.
-  TreeRemoval(std::shared_ptr<SessionLink> link, std::string_view top, const std::optional<Batch>& fence)
-      : link_(std::move(link)), top_(top), fence_(fence), promise_(PromiseOf<uint64_t>(link_)) {}
+  // With a `sequencer`, each group of removals is fenced by that.
+  TreeRemoval(const std::shared_ptr<SessionLink>& link, std::string_view top, std::optional<std::string_view> sequencer,
+              const RemoveOptions& options)
+      : link_(link), top_(top), sequencer_(sequencer), options_(options), promise_(PromiseOf<uint64_t>(link)) {}
 
-  Pending<uint64_t> Begin(const Pending<std::vector<Entry>>& listing) {
-    promise_.OnCancel([listing] { listing.Cancel(); });
-    Continue(link_, listing, [self = shared_from_this()](const absl::StatusOr<std::vector<Entry>>& nodes) {
+  // The cell refuses to remove a held lock in any case. `locks` only keeps this from emptying the directory of a running job.
+  Pending<uint64_t> Begin(const Pending<std::vector<Entry>>& listing,
+                          const std::optional<Pending<std::vector<LockInfo>>>& locks) {
+    promise_.OnCancel([listing, locks] {
+      listing.Cancel();
+      if (locks.has_value()) locks->Cancel();
+    });
+    Continue(link_, listing, [self = shared_from_this(), locks](const absl::StatusOr<std::vector<Entry>>& nodes) {
       if (!nodes.ok()) return self->promise_.Set(nodes.status());
       self->Divide(*nodes);
-      self->Next();
+      if (!locks.has_value()) return self->Next();
+      Continue(self->link_, *locks, [self](const absl::StatusOr<std::vector<LockInfo>>& listed) {
+        self->failure_ = listed.ok() ? self->RefuseHeldLocks(*listed) : listed.status();
+        self->Next();
+      });
     });
     return Pending<uint64_t>(promise_);
   }
@@ -44,6 +56,16 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
  private:
   using Group = std::vector<std::string>;  // the nodes that one request removes
   using Level = std::vector<Group>;
+
+  absl::Status RefuseHeldLocks(const std::vector<LockInfo>& locks) const {
+    const std::optional<Sequencer> fence = ParseSequencer(net_real::Trimmed(sequencer_.value_or("")));
+    for (const LockInfo& lock : locks) {
+      const bool is_fence = fence.has_value() && fence->path == ParseGlobalName(lock.path).value_or(GlobalName()).path;
+      const auto own = std::ranges::count(lock.holders, IdText(link_->id()), &LockParty::session);
+      if (std::ssize(lock.holders) > own + (is_fence ? 1 : 0)) return StatusOf(v1::LOCK_CONFLICT, lock.path, v1::DELETE);
+    }
+    return absl::OkStatus();
+  }
 
   void Divide(const std::vector<Entry>& nodes) {
     levels_.push_back(Level{Group{top_}});
@@ -72,9 +94,10 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
   void Remove(const Group& group) {
     ++in_flight_;
     const auto ended = [self = shared_from_this(), group](const auto& result) { self->OnRemoved(group, StatusIn(result)); };
-    if (group.size() == 1 && !fence_.has_value()) return Continue(link_, RemoveAt(link_, group.front()), ended);
-    Batch batch = fence_.value_or(Batch());
-    for (const std::string& name : group) batch.Remove(name);
+    if (group.size() == 1 && !sequencer_.has_value()) return Continue(link_, RemoveAt(link_, group.front(), options_), ended);
+    Batch batch;
+    if (sequencer_.has_value()) batch.IfHeld(*sequencer_);
+    for (const std::string& name : group) batch.Remove(name, options_);
     const std::string others = group.size() == 1 ? "" : " and further nodes";
     Continue(link_, Internal::Commit(batch, link_, absl::StrCat("the removal of ", group.front(), others)), ended);
   }
@@ -103,7 +126,8 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
 
   const std::shared_ptr<SessionLink> link_;
   const std::string top_;
-  const std::optional<Batch> fence_;
+  const std::optional<std::string> sequencer_;
+  const RemoveOptions options_;
   const Pending<uint64_t>::Promise promise_;
   std::vector<Level> levels_;  // by depth; the last is being removed, and has the groups that are not in flight
   size_t in_flight_ = 0;
@@ -111,29 +135,33 @@ class TreeRemoval : public std::enable_shared_from_this<TreeRemoval> {
   absl::Status failure_;  // the first
 };
 
-Pending<uint64_t> BeginTreeRemoval(Session& session, std::string_view path, const std::optional<Batch>& fence) {
+Pending<uint64_t> BeginTreeRemoval(Session& session, std::string_view path, std::optional<std::string_view> sequencer,
+                                   const RemoveOptions& options) {
   const std::shared_ptr<SessionLink>& link = Internal::LinkOf(session);
   const bool is_root = ParseGlobalName(path).value_or(GlobalName()).path == "/";
   if (is_root) return Failed<uint64_t>(link, StatusOf(v1::ROOT_IS_PERMANENT, path));
-  return std::make_shared<TreeRemoval>(link, path, fence)->Begin(ListTree(session, path));
+  const auto locks = options.force ? std::nullopt : std::optional(session.ListLocksAsync(path));
+  return std::make_shared<TreeRemoval>(link, path, sequencer, options)->Begin(ListTree(session, path), locks);
 }
 
 }  // namespace
 
-absl::StatusOr<uint64_t> RemoveTree(Session& session, std::string_view path) {
-  return Wait([&] { return RemoveTreeAsync(session, path); });
+absl::StatusOr<uint64_t> RemoveTree(Session& session, std::string_view path, const RemoveOptions& options) {
+  return Wait([&] { return RemoveTreeAsync(session, path, options); });
 }
 
-Pending<uint64_t> RemoveTreeAsync(Session& session, std::string_view path) {
-  return BeginTreeRemoval(session, path, std::nullopt);
+Pending<uint64_t> RemoveTreeAsync(Session& session, std::string_view path, const RemoveOptions& options) {
+  return BeginTreeRemoval(session, path, std::nullopt, options);
 }
 
-absl::StatusOr<uint64_t> RemoveTreeIfHeld(Session& session, std::string_view path, std::string_view sequencer) {
-  return Wait([&] { return RemoveTreeIfHeldAsync(session, path, sequencer); });
+absl::StatusOr<uint64_t> RemoveTreeIfHeld(Session& session, std::string_view path, std::string_view sequencer,
+                                          const RemoveOptions& options) {
+  return Wait([&] { return RemoveTreeIfHeldAsync(session, path, sequencer, options); });
 }
 
-Pending<uint64_t> RemoveTreeIfHeldAsync(Session& session, std::string_view path, std::string_view sequencer) {
-  return BeginTreeRemoval(session, path, Batch().IfHeld(sequencer));
+Pending<uint64_t> RemoveTreeIfHeldAsync(Session& session, std::string_view path, std::string_view sequencer,
+                                        const RemoveOptions& options) {
+  return BeginTreeRemoval(session, path, sequencer, options);
 }
 
 }  // namespace bramah
