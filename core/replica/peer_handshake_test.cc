@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <string>
 
 #include "core/cell/cell.h"
 #include "core/replica/testing/settled_server.h"
@@ -91,6 +92,32 @@ TEST(PeerHandshakeWithoutDisks, AdmitsAMemberWithAnyDirectory) {
   v1::Hello hello = server.PeerHello(3);
   hello.set_disk_low(1);
   EXPECT_FALSE(server.HasClosed(server.Connect(hello)));
+}
+
+// The backup was restored on r2 and on r3, and the handshakes of both have passed while this replica was empty.
+TEST(EmptyReplica, HangsUpOnAnotherRestoreWhenItHasTheLogOfOne) {
+  LoneServer server(3);
+  server.Run(kMillisecond);
+  const auto connect_restored = [&server](uint32_t id, uint64_t origin) {
+    v1::Hello hello;
+    hello.set_role(v1::Hello::PEER);
+    hello.set_member(id);
+    hello.set_origin(origin);
+    return server.Connect(hello);
+  };
+  const ConnId followed = connect_restored(2, /*origin=*/100);
+  const ConnId other = connect_restored(3, /*origin=*/200);
+  ASSERT_FALSE(server.HasClosed(other));
+  v1::Configuration restored = *server.view().configuration;
+  restored.set_origin(100);
+  const raft::Entry entry(Term(1), 0, raft::EntryKind::kConfiguration, restored.SerializeAsString());
+  v1::AppendRequest append;
+  append.set_term(1);
+  append.add_entries(std::string(entry.bytes().view()));
+  server.Send(followed, append);
+  server.Run(kMillisecond);
+  EXPECT_TRUE(server.HasClosed(other));
+  EXPECT_FALSE(server.HasClosed(followed));
 }
 
 }  // namespace

@@ -55,5 +55,15 @@ TEST_F(RollbackCheckerTest, OnlyAForkEndsASessionForThatReason) {
   }
 }
 
+TEST_F(RollbackCheckerTest, AnEntryThatTheNextEpochLacksJustifiesTheEndWithoutAFork) {
+  EXPECT_EQ(Renew(1, 9, 9), "");
+  for (const uint64_t epoch : {2, 3}) {
+    EXPECT_EQ(Renew(epoch, 10, 10, /*accepted=*/false), "");
+    out().Event(CoreEvent::kSessionEnded).reason = v1::END_ROLLED_BACK;
+    checker_.AfterClientStep(OfClient(0), /*forked=*/false);
+    EXPECT_EQ(Reported(), epoch == 2 ? "operator.rollback" : "");
+  }
+}
+
 }  // namespace
 }  // namespace bramah::sim
