@@ -113,7 +113,8 @@ class Life(Case):
             clone.provide_volume(f"data-demo-{pod}", copy_of=original.volume(f"data-demo-{pod}"))
         clone.must(INSTALL)
         for pod in (1, 2, 3):
-            clone.until("the clone has found its original", lambda: "original_runs" in clone.run(f"kubectl logs demo-{pod}").stdout)
+            clone.until("the clone has found its original",
+                        lambda: "original_runs" in clone.run(f"kubectl logs demo-{pod}").stdout)
         original.must(f"kubectl delete pod demo-{original.status()['master']}")
         original.await_ready(1, 2, 3, "watcher")
         original.await_service()

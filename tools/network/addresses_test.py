@@ -189,19 +189,21 @@ class Addresses(unittest.TestCase):
         self.near.must("bramah members add 4=spare.demo.test:7004")
         self.near.must("bramah ls /ls/local --endpoints spare.demo.test:7004")
 
-    def test_a_copy_of_the_cell_on_another_machine_leaves_the_original_alone(self):
+    def test_a_copy_of_the_cell_on_another_machine_waits_and_leaves_the_original_alone(self):
         def start(machine, host, prefix):
-            replicas = [machine.serve(i, f"--members 1={host}:7001,2={host}:7002", f"{prefix}{i}") for i in (1, 2)]
-            for _ in range(5):
-                machine.must(f"bramah --endpoints {host}:7001,{host}:7002 put /ls/local/who {prefix}")
-            return replicas
+            return [machine.serve(i, f"--members 1={host}:7001,2={host}:7002", f"{prefix}{i}") for i in (1, 2)]
 
-        for replica in start(self.near, "10.0.1.1", "original"):
+        at_original, at_copy = (f"bramah --endpoints {host}:7001,{host}:7002" for host in ("10.0.1.1", "10.0.1.2"))
+        originals = start(self.near, "10.0.1.1", "original")
+        self.near.must(f"{at_original} put /ls/local/who original")
+        for replica in originals:
             stop(replica)
         self.near.must("sh -ec 'cp -a original1 copy1; cp -a original2 copy2'")
-        stop(start(self.far, "10.0.1.2", "copy")[0])
-        for replica in start(self.near, "10.0.1.1", "original"):
-            self.assertIsNone(replica.poll(), replica.said())
+        start(self.far, "10.0.1.2", "copy")
+        self.assertEqual(self.far.run(f"{at_copy} --timeout 3s put /ls/local/who copy")[0], 69)
+        self.assertIn("displaced", self.far.run(f"{at_copy} status -o json")[1])
+        start(self.near, "10.0.1.1", "original")
+        self.assertEqual(self.near.must(f"{at_original} cat /ls/local/who").strip(), "original")
 
 
 if __name__ == "__main__":
