@@ -14,7 +14,7 @@ echo 'duration: 3s replicas: 1 clients: 3' > calm.plan
 
 for bug in "${@:3}"; do
   name=${bug##*/}
-  fails "$root/$bug" run --seeds 0..1000 --stop-on-first > "$name.found"
+  fails "$root/$bug" run --seeds 0..2000 --stop-on-first > "$name.found"
   seed=$(sed -n 's/^seed \([0-9]*\): service.promise.*/\1/p' "$name.found" | sort -n | head -n 1)
   "$root/$bug" shrink "$seed" --out "$name.plan" | tee "$name.shrunk"
   "$correct" replay "$name.plan" | tail -n 2

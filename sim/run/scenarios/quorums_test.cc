@@ -87,6 +87,8 @@ TEST(QuorumRuns, WithoutTheCheckersOfReplicasTheClientsShowTheLoss) {
   for (const auto& checker : kCheckers) {
     if (std::string(checker.id).starts_with("raft.")) options.ignored.emplace_back(checker.id);
   }
+  EXPECT_THAT(ReportOfRun(PartitionWithElectionQuorum(3), options), StartsWith("cause.session"));
+  options.ignored.insert(options.ignored.end(), {"cause.session", "liveness.drain"});
   EXPECT_THAT(ReportOfRun(PartitionWithElectionQuorum(3), options), StartsWith("history.linearizable"));
 }
 
